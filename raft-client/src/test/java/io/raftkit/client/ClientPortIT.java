@@ -132,9 +132,10 @@ class ClientPortIT {
                         RaftClient.connect(ClientOptions.DEFAULTS.token(WRITE), List.of(cluster.server("n1")))) {
             assertThat(text(other)).isEmpty(); // connects first, because the server closes silent connections
             greedy.greet(new Hello(NodeId.of("n1"), ClusterId.NONE, READ));
-            for (int i = 1; i <= EventPlaces.PLACES; i++) {
+            for (int i = 1; i <= EventPlaces.PLACES + 1; i++) {
                 greedy.sendRequest(new Frame(Kind.EVENTS, i, 1_000_000, "", Bytes.EMPTY));
             }
+            assertThat(greedy.receiveReply().text()).contains("has its share"); // now it has all places
             CompletableFuture<List<Published>> events = other.events(0);
             assertThat(greedy.receiveReply().text()).contains("other clients need places");
             greedy.sendRequest(new Frame(Kind.EVENTS, 0, 1_000_000, "", Bytes.EMPTY));
