@@ -18,6 +18,7 @@ import io.raftkit.testkit.simulation.observation.Violation;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -140,9 +141,23 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         }
         NodeStatus before = status;
         status = raft.status();
-        if (!status.equals(before)) {
+        if (!isSame(status, before)) {
             cluster.observers().changed(view, before, status);
         }
+    }
+
+    /** Runs after every event. The generated {@code equals} would take a fifth of a simulation's time. */
+    private static boolean isSame(NodeStatus one, NodeStatus other) {
+        return one.lastApplied() == other.lastApplied()
+                && one.commitIndex() == other.commitIndex()
+                && one.lastIndex() == other.lastIndex()
+                && one.firstIndex() == other.firstIndex()
+                && one.snapshotIndex() == other.snapshotIndex()
+                && one.term() == other.term()
+                && one.role() == other.role()
+                && Objects.equals(one.leader(), other.leader())
+                && one.configurationIndex() == other.configurationIndex()
+                && Objects.equals(one.configuration(), other.configuration());
     }
 
     @Override
