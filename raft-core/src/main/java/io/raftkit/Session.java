@@ -54,7 +54,7 @@ public final class Session implements AutoCloseable {
     private static final Duration LONGEST_DELAY = Duration.ofMillis(500);
 
     /** An attempt to send a command, numbered in their order. */
-    private record Attempt(long number, Command command, ClockReading sentAt) {}
+    private record Attempt(long number, Command command, SessionRequest request, ClockReading sentAt) {}
 
     private final SessionLink link;
     private final long id;
@@ -65,7 +65,7 @@ public final class Session implements AutoCloseable {
     private final LossWatch losses;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    // Guarded by this object, which is never locked while the node or code of the application is called.
+    // Guarded by this object, which is never locked while a request is sent or the application is called.
     /** The commands from the first undecided one on, without gaps. */
     private final Deque<Command> pending = new ArrayDeque<>();
 
@@ -278,27 +278,28 @@ public final class Session implements AutoCloseable {
 
     /** Sends the commands that wait, one thread at a time, so that they reach the node in their order. */
     private void sendAll() {
-        for (Attempt next = takeUnsent(link.clocks()); next != null; next = takeUnsent(link.clocks())) {
+        for (Attempt next = beginSending(); next != null; next = takeUnsent()) {
             Attempt sent = next;
-            var unused = link.applyRequest(request(sent.command).encode())
+            var unused = link.applyRequest(sent.request.encode())
                     .whenComplete((applied, failure) -> answered(sent, applied, failure));
-            synchronized (this) {
-                isSending = false;
-            }
         }
     }
 
-    private synchronized @Nullable Attempt takeUnsent(ClockReading now) {
-        Command next = isSending ? null : unsent.pollFirst();
+    private synchronized @Nullable Attempt beginSending() {
+        return isSending ? null : takeUnsent();
+    }
+
+    private synchronized @Nullable Attempt takeUnsent() {
+        Command next = unsent.pollFirst();
+        isSending = next != null;
         if (next == null) {
             return null;
         }
-        isSending = true;
         next.attempt = ++lastAttempt;
-        return new Attempt(next.attempt, next, now);
+        return new Attempt(next.attempt, next, request(next), link.clocks());
     }
 
-    private synchronized SessionRequest request(Command command) {
+    private SessionRequest request(Command command) {
         return command.request(id, lastSequence - pending.size());
     }
 

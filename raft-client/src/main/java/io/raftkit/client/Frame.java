@@ -1,12 +1,12 @@
 package io.raftkit.client;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
 import io.raftkit.transport.netty.pipeline.ProtocolViolationException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -78,7 +78,7 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
 
     /** The length of a frame with such a text and body. */
     static int length(String text, Bytes body) {
-        return HEAD_BYTES + ByteBufUtil.utf8Bytes(text) + body.length();
+        return HEAD_BYTES + (text.isEmpty() ? 0 : text.getBytes(StandardCharsets.UTF_8).length) + body.length();
     }
 
     int length() {
@@ -95,15 +95,14 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
         return new Frame(kind, other, value, text, body);
     }
 
-    private void writeTo(ByteBuf target, int length) {
-        int textBytes = length - HEAD_BYTES - body.length();
-        target.writeInt(length)
-                .writeByte(kind.code)
-                .writeLong(number)
-                .writeLong(value)
-                .writeShort(textBytes);
-        ByteBufUtil.reserveAndWriteUtf8(target, text, textBytes);
-        target.writeBytes(body.asByteBuffer());
+    private void writeTo(ByteBuffer target) {
+        int length = length();
+        target.putInt(length).put(kind.code).putLong(number).putLong(value);
+        target.putShort((short) (length - HEAD_BYTES - body.length()));
+        if (!text.isEmpty()) {
+            target.put(text.getBytes(StandardCharsets.UTF_8));
+        }
+        body.writeTo(target);
     }
 
     /** Sends the frames. */
@@ -119,10 +118,11 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
             } while (end < frames.size()
                     && bytes + LENGTH_BYTES + frames.get(end).length() <= BUFFER_BYTES);
             ByteBuf buffer = channel.alloc().ioBuffer(bytes, bytes);
+            ByteBuffer target = buffer.internalNioBuffer(0, bytes);
             for (; next < end; next++) {
-                frames.get(next).writeTo(buffer, frames.get(next).length());
+                frames.get(next).writeTo(target);
             }
-            channel.write(buffer, channel.voidPromise());
+            channel.write(buffer.writerIndex(bytes), channel.voidPromise());
         }
         channel.flush();
     }

@@ -123,13 +123,19 @@ public sealed interface SessionRequest {
      * @throws IllegalArgumentException if the bytes are no request
      */
     static SessionRequest decode(Bytes encoded) {
+        if (encoded.length() >= HEADER_BYTES && encoded.at(0) == APPLY) { // almost all are: allocate no buffer
+            return new Apply(
+                    encoded.longAt(1),
+                    encoded.longAt(1 + Long.BYTES),
+                    encoded.longAt(1 + 2 * Long.BYTES),
+                    encoded.slice(HEADER_BYTES));
+        }
         ByteBuffer source = encoded.asByteBuffer();
         try {
             byte kind = source.get();
             return switch (kind) {
                 case OPEN -> new Open(source.getInt());
-                case APPLY ->
-                    new Apply(source.getLong(), source.getLong(), source.getLong(), encoded.slice(HEADER_BYTES));
+                case APPLY -> throw new BufferUnderflowException();
                 case KEEP_ALIVE -> new KeepAlive(source.getLong(), source.getLong());
                 case CLOSE -> new Close(source.getLong());
                 case EXPIRE -> new Expire(source.getLong(), silent(source));

@@ -26,6 +26,8 @@ public record SessionResponse(Status status, Bytes result) {
         /** The command was applied before, and the client has said that it has the answer, which is gone. */
         ANSWERED(6);
 
+        private static final Status[] ALL = values();
+
         private final byte code;
 
         Status(int code) {
@@ -33,7 +35,7 @@ public record SessionResponse(Status status, Bytes result) {
         }
 
         private static Status of(Bytes encoded) {
-            for (Status status : values()) {
+            for (Status status : ALL) {
                 if (!encoded.isEmpty() && encoded.at(0) == status.code) {
                     return status;
                 }
@@ -42,12 +44,18 @@ public record SessionResponse(Status status, Bytes result) {
         }
     }
 
+    /** The response to most commands, which every server keeps for a while. */
+    private static final Bytes DONE_WITHOUT_RESULT = Bytes.wrap(new byte[] {Status.DONE.code});
+
     SessionResponse(Status status) {
         this(status, Bytes.EMPTY);
     }
 
     /** The encoded form: a byte for the status, then the result. */
     public Bytes encode() {
+        if (status == Status.DONE && result.isEmpty()) {
+            return DONE_WITHOUT_RESULT;
+        }
         byte[] encoded = new byte[1 + result.length()];
         encoded[0] = status.code;
         result.copyTo(encoded, 1);
