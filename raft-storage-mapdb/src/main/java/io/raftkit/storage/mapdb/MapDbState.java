@@ -162,6 +162,7 @@ public final class MapDbState implements AutoCloseable {
                 DataOutputStream out = new DataOutputStream(target);
                 out.writeInt(MAGIC);
                 for (long number = 0; number < frozen.end(); number++) {
+                    frozen.releaseBefore(number);
                     if (!frozen.isZero(number)) {
                         out.writeLong(number);
                         out.write(frozen.read(number));

@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.testkit.files.CrashFileSystem;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
@@ -93,6 +99,41 @@ class MapDbStateTest {
             assertThat(left.map(path -> path.getFileName().toString()))
                     .containsExactlyInAnyOrder("state.lock", "checksums", "pages", "journal");
         }
+    }
+
+    /** The state has more pages than one chunk of the index of copies. */
+    @Test
+    void aCaptureKeepsOnlyThePagesThatItHasNotWrittenYet() throws IOException {
+        String text = "x".repeat(2000);
+        int count = 4_000;
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        try (MapDbState state = open()) {
+            Map<Integer, String> values = numbered(state);
+            IntStream.range(0, count).forEach(i -> values.put(i, text + "a"));
+            state.commit(Bytes.EMPTY).finish();
+            long half = state.sizeBytes() / 2;
+            try (Capture capture = state.capture()) {
+                capture.writeTo(new OutputStream() {
+                    @Override
+                    public void write(int value) throws IOException {
+                        snapshot.write(value);
+                        if (snapshot.size() == half) {
+                            IntStream.range(0, count + 1_000).forEach(i -> values.put(i, text + "b"));
+                            state.commit(Bytes.EMPTY).finish();
+                        }
+                    }
+                });
+                try (var copies = Files.newDirectoryStream(directory, "*.frozen")) {
+                    assertThat(Files.size(copies.iterator().next())).isBetween(1L, snapshot.size() - half);
+                }
+            }
+            state.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+            assertThat(List.copyOf(numbered(state).values())).hasSize(count).containsOnly(text + "a");
+        }
+    }
+
+    private static Map<Integer, String> numbered(MapDbState state) {
+        return state.hashMap("numbered", Serializer.INTEGER, Serializer.STRING);
     }
 
     /** Pages that were read before their commit was written must not change with it either. */

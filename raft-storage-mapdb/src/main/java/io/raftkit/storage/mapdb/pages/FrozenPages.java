@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,15 @@ public final class FrozenPages implements PageSource, Closeable {
     private static final int CACHED_PAGES = 1024;
     private static final String SUFFIX = ".frozen";
 
-    private record Copy(long at, int checksum) {}
+    private static final int PAGES_PER_CHUNK = 1024;
+
+    /** Where the copies of consecutive pages are. Arrays, because a map would take 2 % of the state's size. */
+    private static final class Chunk {
+        /** Position in the temporary file, in pages from 1 on; 0 if the page was not replaced, -1 if it was zero. */
+        final int[] places = new int[PAGES_PER_CHUNK];
+
+        final int[] checksums = new int[PAGES_PER_CHUNK];
+    }
 
     private final PageFile file;
     private final Path directory;
@@ -35,12 +44,15 @@ public final class FrozenPages implements PageSource, Closeable {
     private final Map<Long, byte[]> unwrittenByNumber = new HashMap<>();
 
     /** Pages that were replaced since. */
-    private final Map<Long, Copy> copies = new HashMap<>();
+    private final @Nullable Chunk[] chunks;
 
     private @Nullable DataFile copied;
-    private long copiedBytes;
+    private int copiedPages;
     private final Page[] cache = new Page[CACHED_PAGES];
     private final long end;
+
+    /** Pages with a lower number are not read any more. */
+    private long start;
 
     /** Why this can no longer be read; null if it can. */
     private @Nullable String problem;
@@ -54,6 +66,7 @@ public final class FrozenPages implements PageSource, Closeable {
         this.end = Math.max(
                 file.end(),
                 unwritten.stream().mapToLong(page -> page.number + 1).max().orElse(0));
+        this.chunks = new Chunk[(int) (end / PAGES_PER_CHUNK) + 1];
     }
 
     /** Deletes what a crash has left. */
@@ -72,9 +85,33 @@ public final class FrozenPages implements PageSource, Closeable {
 
     /** Whether a page was never written. */
     public synchronized boolean isZero(long number) {
-        Copy copy = copies.get(number);
-        return !unwrittenByNumber.containsKey(number)
-                && (copy == null ? file.checksumOf(number) : copy.checksum()) == 0;
+        return !unwrittenByNumber.containsKey(number) && checksumOf(number) == 0;
+    }
+
+    private int checksumOf(long number) {
+        if (number >= end) {
+            return 0;
+        }
+        Chunk chunk = replaced(number);
+        return chunk == null ? file.checksumOf(number) : chunk.checksums[slot(number)];
+    }
+
+    /** The chunk of a page that was replaced; null if it was not. */
+    private @Nullable Chunk replaced(long number) {
+        Chunk chunk = chunks[(int) (number / PAGES_PER_CHUNK)];
+        return chunk == null || chunk.places[slot(number)] == 0 ? null : chunk;
+    }
+
+    private static int slot(long number) {
+        return (int) (number % PAGES_PER_CHUNK);
+    }
+
+    /** Gives up the pages before this one, which then need no copy when they are replaced. */
+    public synchronized void releaseBefore(long number) {
+        if (number < start) {
+            throw new IllegalStateException("a captured state can be written only once");
+        }
+        start = number;
     }
 
     @Override
@@ -100,15 +137,17 @@ public final class FrozenPages implements PageSource, Closeable {
         if (fresh != null) {
             return fresh.clone(); // once it is written, it may change in place
         }
-        Copy copy = copies.get(number);
-        if (copy == null) {
+        int checksum = checksumOf(number);
+        if (checksum == 0) {
+            return new byte[PageFile.PAGE_BYTES];
+        }
+        Chunk chunk = replaced(number);
+        if (chunk == null) {
             return file.read(number);
         }
         byte[] data = new byte[PageFile.PAGE_BYTES];
-        if (copy.checksum() != 0 && copied != null) {
-            copied.read(copy.at(), ByteBuffer.wrap(data));
-            file.verify(number, data, copy.checksum());
-        }
+        Objects.requireNonNull(copied).read((chunk.places[slot(number)] - 1L) * data.length, ByteBuffer.wrap(data));
+        file.verify(number, data, checksum);
         return data;
     }
 
@@ -125,8 +164,8 @@ public final class FrozenPages implements PageSource, Closeable {
         }
         try {
             for (Page page : next) {
-                if (!copies.containsKey(page.number)) {
-                    copies.put(page.number, copy(page.number));
+                if (page.number >= start && page.number < end && replaced(page.number) == null) {
+                    keep(page.number);
                 }
             }
         } catch (IOException | StorageException e) {
@@ -134,19 +173,27 @@ public final class FrozenPages implements PageSource, Closeable {
         }
     }
 
-    private Copy copy(long number) throws IOException {
-        int checksum = file.checksumOf(number);
-        if (checksum == 0) {
-            return new Copy(0, 0);
+    private void keep(long number) throws IOException {
+        int index = (int) (number / PAGES_PER_CHUNK);
+        Chunk chunk = chunks[index];
+        if (chunk == null) {
+            chunk = new Chunk();
+            chunks[index] = chunk;
         }
+        int checksum = file.checksumOf(number);
+        chunk.checksums[slot(number)] = checksum;
+        chunk.places[slot(number)] = checksum == 0 ? -1 : copy(number);
+    }
+
+    /** Appends a page to the temporary file, and returns its place. */
+    private int copy(long number) throws IOException {
         if (copied == null) {
             copied = new DataFile(directory.resolve(System.identityHashCode(this) + SUFFIX));
         }
         byte[] data = new byte[PageFile.PAGE_BYTES];
         file.readRaw(number, data);
-        copied.write(copiedBytes, ByteBuffer.wrap(data));
-        copiedBytes += data.length;
-        return new Copy(copiedBytes - data.length, checksum);
+        copied.write((long) copiedPages * data.length, ByteBuffer.wrap(data));
+        return ++copiedPages;
     }
 
     /** These pages are in the file now. */
