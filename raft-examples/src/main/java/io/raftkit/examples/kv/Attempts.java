@@ -59,12 +59,15 @@ final class Attempts {
             Duration limit, Supplier<CompletableFuture<Bytes>> operation, Function<String, RaftException> expired) {
         Executor delay = CompletableFuture.delayedExecutor(RETRY_DELAY.toNanos(), TimeUnit.NANOSECONDS);
         Attempts attempts = new Attempts(operation, delay);
-        attempts.outcome.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+        long tenth = limit.toNanos() / 10;
         // handle() completes normally in any case and so cancels the timer, which would keep the objects in memory.
         var unused = attempts.outcome
                 .handle((result, failure) -> true)
-                .completeOnTimeout(false, limit.toNanos() / 10 * 9, TimeUnit.NANOSECONDS)
-                .thenRun(attempts::beginNoMore);
+                .completeOnTimeout(false, 9 * tenth, TimeUnit.NANOSECONDS)
+                .thenRun(() -> {
+                    attempts.beginNoMore();
+                    attempts.outcome.orTimeout(tenth, TimeUnit.NANOSECONDS); // sets no timer if there is an outcome
+                });
         return attempts.run(() -> expired.apply("no answer within " + limit.toMillis() + " ms"));
     }
 

@@ -63,7 +63,9 @@ public final class ReplicatedKeyValues implements KeyValues {
     @Override
     public CompletableFuture<Written> write(Write write) {
         Bytes value = write.value();
-        if (write.equals(new Write(write.key(), value))) {
+        if (write.expected().isEmpty()
+                && write.secondsToLive() == 0
+                && write.id().isEmpty()) {
             return value == null
                     ? delete(write.key()).thenApply(existed -> Written.of(existed ? Outcome.DONE : Outcome.ABSENT))
                     : write(Commands.set(write.key(), value)).thenApply(Written::decode);

@@ -28,9 +28,13 @@ final class SessionWrites {
 
     /** Fails if the command is not applied within {@code limit}; the exception says whether it still may be. */
     CompletableFuture<Bytes> propose(Bytes command, Duration limit) {
+        CompletableFuture<@Nullable Session> opening = session();
+        Session open = opening.getNow(null);
+        if (open != null) {
+            return open.propose(command, limit);
+        }
         long start = System.nanoTime();
-        return session()
-                .copy()
+        return opening.copy()
                 .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
                 .exceptionallyCompose(late -> CompletableFuture.failedFuture(
                         new NotLeaderException("no session could be opened within " + limit, null)))
