@@ -183,6 +183,10 @@ public class ClusterBenchmark {
     /** Stops the cluster and deletes its data. JMH does not call this after a failure, so the other methods do. */
     @TearDown
     public void stop() {
+        if (operations != null) {
+            operations.close();
+            operations = null;
+        }
         if (cluster != null) {
             cluster.close();
             cluster = null;

@@ -28,10 +28,10 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class BenchmarksIT {
     /**
-     * Benchmarks times parameters: cluster 3 x 5, log 2, core 2, codec 2 x 3, entry 2, durable append 4, opening 2,
+     * Benchmarks times parameters: cluster 3 x 5 + 2, log 2, core 2, codec 2 x 3, entry 2, durable append 4, opening 2,
      * transport 2 x 12, snapshots 2, restart 1, state 1, metrics 2.
      */
-    private static final int RUNS = 65;
+    private static final int RUNS = 67;
 
     @TempDir
     Path directory;
@@ -48,6 +48,10 @@ class BenchmarksIT {
                         () -> run(
                                 options().include(cluster).param("ports", ports).param("operation", operation))));
             }
+        }
+        for (String operation : List.of("session", "client")) {
+            results.addAll(RepeatedMeasurement.until(
+                    all -> !all.isEmpty(), () -> run(options().include(cluster).param("operation", operation))));
         }
         assertThat(results).hasSize(RUNS);
         try (Stream<Path> left = Files.list(directory)) {

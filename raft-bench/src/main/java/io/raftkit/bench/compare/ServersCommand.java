@@ -28,10 +28,13 @@ public final class ServersCommand {
             --value BYTES          size of a value; 256
             --keys N               number of keys; 10000
             --rounds N             rounds, in which the two take turns; 3
-            --warmup TIME          load before the first round; 15s
+            --warmup TIME          load on RaftKit before the first round, while its three JVMs compile; 180s
             --window TIME          duration of each measurement; 5s
             --dir DIR              data of the servers, not on tmpfs, where a sync costs nothing; target/bench-data
             """);
+
+    /** etcd compiles nothing at run time, and gets this fraction of the warm-up. */
+    private static final int WARM_UP_RATIO = 10;
 
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double NANOS_PER_MILLI = 1e6;
@@ -42,6 +45,20 @@ public final class ServersCommand {
     private record Result(double perSecond, double p50, double p99, double processorMicros) {}
 
     private record Contender(String name, ServerProcesses servers, ConnectionLoad load) {
+        /** Prints the rates meanwhile, which show whether the time was enough. */
+        void warmUp(Duration time, Duration window) throws IOException {
+            for (Duration done = Duration.ZERO; done.compareTo(time) < 0; done = done.plus(window.multipliedBy(2))) {
+                System.out.printf(
+                        Locale.ROOT,
+                        "warming up %s, %d of %d s: %.0f puts/s, %.0f gets/s%n",
+                        name,
+                        done.toSeconds(),
+                        time.toSeconds(),
+                        measure(Kind.PUT, window).perSecond(),
+                        measure(Kind.GET, window).perSecond());
+            }
+        }
+
         Result measure(Kind kind, Duration window) throws IOException {
             Duration before = servers.processorTime();
             long begun = System.nanoTime();
@@ -86,9 +103,10 @@ public final class ServersCommand {
         TextTable table =
                 new TextTable().row("", "requests/s", "p50 ms", "p99 ms", "CPU µs of the servers", "RaftKit / etcd");
         Duration window = options.time("window", "5s");
+        Duration warmUp = options.time("warmup", "180s");
+        ours.warmUp(warmUp, window);
+        other.warmUp(warmUp.dividedBy(WARM_UP_RATIO), window);
         for (Kind kind : Kind.values()) {
-            ours.load().run(kind, options.time("warmup", "15s"));
-            other.load().run(kind, options.time("warmup", "15s"));
             int rounds = options.number("rounds", 3);
             List<Result> results = new ArrayList<>();
             List<Result> others = new ArrayList<>();
