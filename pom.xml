@@ -44,6 +44,8 @@
       junit.jupiter.execution.timeout.thread.mode.default = separate_thread
       junit.jupiter.execution.timeout.threaddump.enabled = true
     </test.limits>
+    <!-- For tests that end before the optimizing compiler pays off. -->
+    <test.brief.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.brief.jvm>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>

@@ -14,6 +14,7 @@
 
   <properties>
     <raftkit.module>io.raftkit.client</raftkit.module>
+    <argLine>${test.brief.jvm}</argLine>
   </properties>
 
   <dependencies>

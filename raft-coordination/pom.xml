@@ -14,6 +14,7 @@
 
   <properties>
     <raftkit.module>io.raftkit.coordination</raftkit.module>
+    <argLine>${test.brief.jvm}</argLine>
   </properties>
 
   <dependencies>
@@ -66,17 +67,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Each planted bug runs for a moment only, in classes of its own: too short for the second compiler. -->
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

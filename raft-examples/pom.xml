@@ -14,6 +14,7 @@
 
   <properties>
     <raftkit.module>io.raftkit.examples</raftkit.module>
+    <argLine>${test.brief.jvm}</argLine>
   </properties>
 
   <dependencies>
@@ -134,8 +135,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>2</forkCount>
-          <!-- Each lives for a minute or two, beside the servers that it starts. -->
-          <argLine>-XX:TieredStopAtLevel=1</argLine>
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <raftkit.repository>${settings.localRepository}</raftkit.repository>

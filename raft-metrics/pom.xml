@@ -14,6 +14,7 @@
 
   <properties>
     <raftkit.module>io.raftkit.metrics</raftkit.module>
+    <argLine>${test.brief.jvm}</argLine>
   </properties>
 
   <dependencies>

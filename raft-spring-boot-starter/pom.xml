@@ -14,6 +14,7 @@
 
   <properties>
     <raftkit.module>io.raftkit.coordination.spring</raftkit.module>
+    <argLine>${test.brief.jvm}</argLine>
   </properties>
 
   <dependencies>

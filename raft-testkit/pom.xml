@@ -59,6 +59,24 @@
             </configurationParameters>
           </properties>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>planted</excludedGroups>
+            </configuration>
+          </execution>
+          <execution> <!-- each bug has its own copy of all classes, which would keep the optimizing compiler busy -->
+            <id>planted</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>planted</groups>
+              <argLine>${test.brief.jvm}</argLine>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin> <!-- other modules plant bugs, too -->
         <groupId>org.apache.maven.plugins</groupId>

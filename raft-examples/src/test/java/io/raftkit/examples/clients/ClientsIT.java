@@ -7,6 +7,7 @@ import io.raftkit.Session;
 import io.raftkit.client.ClientOptions;
 import io.raftkit.client.RaftClient;
 import io.raftkit.examples.Eventually;
+import io.raftkit.examples.Jvm;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.Queries;
 import io.raftkit.model.Bytes;
@@ -85,17 +86,9 @@ class ClientsIT {
 
     private Process start(int index) throws IOException {
         String id = members.get(index).id().value();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ClientNode.class.getName(),
-                id,
-                servers.get(index).address(),
-                directory.resolve(id).toString()));
+        List<String> command = Jvm.command(ClientNode.class, "-Xmx256m");
+        command.addAll(
+                List.of(id, servers.get(index).address(), directory.resolve(id).toString()));
         members.forEach(member -> command.add(member.toString()));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkit.examples.Eventually;
+import io.raftkit.examples.Jvm;
+import io.raftkit.examples.Main;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,18 +35,9 @@ class LivePageIT {
                 Browser.isInstalled(),
                 "skipped, because Debian's chromium and chromium-driver are not installed: .ci/run installs them");
         File output = directory.resolve("output").toFile();
-        demo = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.raftkit.examples.Main",
-                        "demo",
-                        "--ui",
-                        "--port",
-                        Integer.toString(port),
-                        "--dir",
-                        directory.resolve("data").toString())
+        List<String> command = Jvm.command(Main.class);
+        command.addAll(List.of("demo", "--ui", "--port=" + port, "--dir=" + directory.resolve("data")));
+        demo = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output)
                 .start();

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.examples.Eventually;
+import io.raftkit.examples.Jvm;
+import io.raftkit.examples.Main;
 import io.raftkit.testkit.history.Call;
 import io.raftkit.testkit.history.Checker;
 import io.raftkit.testkit.history.HistoryRecorder;
@@ -64,18 +66,9 @@ class MaelstromLinearizabilityIT {
     }
 
     private Process process(String id) throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(
-                        java,
-                        "-Xmx128m",
-                        "-XX:TieredStopAtLevel=1", // it runs for seconds
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.raftkit.examples.Main",
-                        "maelstrom",
-                        "--data",
-                        directory.resolve("data").toString())
+        List<String> command = Jvm.command(Main.class, "-Xmx128m");
+        command.addAll(List.of("maelstrom", "--data", directory.resolve("data").toString()));
+        Process process = new ProcessBuilder(command)
                 .redirectError(directory.resolve(id + ".err").toFile())
                 .start();
         router.attach(id, process.getInputStream(), process.getOutputStream());

@@ -3,12 +3,14 @@ package io.raftkit.examples.ondisk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.examples.Jvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -47,16 +49,9 @@ class KilledScoresIT {
 
     /** Returns the number of the last command that was acknowledged. */
     private int runUntilKilled(String store, int processesToCheck, int lifetimeMillis) throws Exception {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ScoresProcess.class.getName(),
-                        store,
-                        directory.toString(),
-                        String.valueOf(processesToCheck))
+        List<String> command = Jvm.command(ScoresProcess.class);
+        command.addAll(List.of(store, directory.toString(), String.valueOf(processesToCheck)));
+        Process child = new ProcessBuilder(command)
                 .redirectError(directory.resolve("errors").toFile())
                 .start();
         int last = 0;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.Consistency;
 import io.raftkit.client.ClientOptions;
 import io.raftkit.client.RaftClient;
+import io.raftkit.examples.Jvm;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -36,14 +37,7 @@ class CounterServerIT {
     }
 
     private Process start(Class<?> program, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                program.getName()));
+        List<String> command = Jvm.command(program, "-Xmx128m");
         command.addAll(arguments);
         return new ProcessBuilder(command)
                 .directory(directory.toFile())

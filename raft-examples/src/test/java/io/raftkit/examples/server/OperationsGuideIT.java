@@ -2,6 +2,8 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.examples.Jvm;
+import io.raftkit.examples.Main;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,18 +81,20 @@ class OperationsGuideIT {
             http=(0 %1$d %2$d %3$d %4$d)
             export RAFTKIT_SERVER=127.0.0.1:%1$d
             mkdir raft-examples
-            printf '#!/bin/bash\nexec %%s -cp %%s io.raftkit.examples.Main "$@"\n' '%5$s' '%6$s' > raft-examples/raftkit
+            cat > raft-examples/raftkit <<'END'
+            #!/bin/bash
+            exec %5$s "$@"
+            END
             chmod +x raft-examples/raftkit
             java() {
               if [ "$BASHPID" = "$$" ]; then run=; else run=exec; fi  # in the background, $! is the server itself
-              $run '%5$s' -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '%6$s' io.raftkit.examples.Main "${@:3}"
+              $run %5$s "${@:3}"
             }
             """.formatted(
                         http(1),
                         http(2),
                         http(3),
                         http(4),
-                        Path.of(System.getProperty("java.home"), "bin", "java"),
-                        System.getProperty("java.class.path"));
+                        "'" + String.join("' '", Jvm.command(Main.class, "-Xmx128m")) + "'");
     }
 }

@@ -1,12 +1,15 @@
 package io.raftkit.examples.server;
 
 import io.raftkit.examples.Eventually;
+import io.raftkit.examples.Jvm;
+import io.raftkit.examples.Main;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A server in its own process. */
 final class ServerProcess {
@@ -26,16 +29,9 @@ final class ServerProcess {
      * @param options further options of the JVM
      */
     static ServerProcess start(Path output, List<String> options, List<String> arguments) throws IOException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        ProcessBuilder builder = new ProcessBuilder(
-                java,
-                "-Xmx128m",
-                // The process runs for seconds, too short for the optimizing compiler to pay off.
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC");
-        builder.command().addAll(options);
-        builder.command()
-                .addAll(List.of("-cp", System.getProperty("java.class.path"), "io.raftkit.examples.Main", "server"));
+        String[] all = Stream.concat(Stream.of("-Xmx128m"), options.stream()).toArray(String[]::new);
+        ProcessBuilder builder = new ProcessBuilder(Jvm.command(Main.class, all));
+        builder.command().add("server");
         builder.command().addAll(arguments);
         File file = output.toFile();
         return new ServerProcess(

@@ -101,6 +101,7 @@ class CopyOnWriteIT {
         assertThat(waiting).as("a write on a full disk").isNotDone();
 
         Files.delete(ballast);
+        FullDiskIT.run("sync", "--file-system", disk.toString()); // otherwise btrfs frees the space after 30 s
         waiting.get(LIMIT_SECONDS, SECONDS);
         write(store).get(LIMIT_SECONDS, SECONDS);
         store.close();

@@ -8,12 +8,14 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The simulation finds each bug of {@code src/test/resources/planted}. {@link PlantedBugs} has the options. */
+@Tag("planted") // runs in a JVM of its own
 class PlantedBugsTest {
     private static final long FIRST_SEEDS = 25;
 

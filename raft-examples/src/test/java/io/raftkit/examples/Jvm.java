@@ -1,0 +1,94 @@
+package io.raftkit.examples;
+
+import io.raftkit.testkit.contract.LoopbackPorts;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Commands for the JVMs that tests start. There are hundreds, and each runs for seconds: they do without the optimizing
+ * compiler, and share an archive of loaded classes (CDS), which halves the processor time of a start.
+ */
+public final class Jvm {
+    private static final List<String> CLASS_PATH =
+            List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1));
+
+    /** An archive has classes from jars only, which must be the beginning of the class path. */
+    private static final List<String> JARS =
+            CLASS_PATH.stream().filter(entry -> entry.endsWith(".jar")).toList();
+
+    private static final List<String> JARS_FIRST =
+            Stream.concat(JARS.stream(), CLASS_PATH.stream()).distinct().toList();
+
+    private static final Path ARCHIVE = createArchive();
+
+    private Jvm() {}
+
+    /** The command that runs {@code program} with further options of the JVM. Add its arguments to the result. */
+    public static List<String> command(Class<?> program, String... options) {
+        // A JVM that cannot use the archive runs without it, and must not say so in the program's output.
+        List<String> command = java(JARS_FIRST, "-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:disable");
+        command.addAll(List.of(options));
+        command.add(program.getName());
+        return command;
+    }
+
+    private static List<String> java(List<String> classPath, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                String.join(File.pathSeparator, classPath)));
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    private static Path createArchive() {
+        try {
+            Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "cds");
+            listClassesOfServer(directory);
+            List<String> dump =
+                    java(JARS, "-Xshare:dump", "-XX:SharedClassListFile=classes", "-XX:SharedArchiveFile=archive");
+            start(dump, directory).onExit().join();
+            try (Stream<Path> files = Files.walk(directory)) {
+                files.forEach(file -> file.toFile().deleteOnExit());
+            }
+            return directory.resolve("archive");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void listClassesOfServer(Path directory) throws IOException {
+        Files.writeString(
+                directory.resolve("cluster.json"),
+                "{\"1\": {\"id\": 1, \"addr\": \":%d\", \"http\": \":%d\"}}"
+                        .formatted(LoopbackPorts.next(), LoopbackPorts.next()));
+        List<String> command = java(JARS_FIRST, "-XX:DumpLoadedClassList=classes", Main.class.getName(), "server");
+        command.addAll(List.of("--id=1", "--config=cluster.json", "--data=data", "--state=disk"));
+        Process server = start(command, directory);
+        try {
+            Eventually.holds(
+                    "the election of a single server in " + directory,
+                    () -> !server.isAlive()
+                            || Files.readString(directory.resolve("output")).contains("LEADER"));
+        } finally {
+            server.destroy();
+            server.onExit().join();
+        }
+    }
+
+    private static Process start(List<String> command, Path directory) throws IOException {
+        return new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("output").toFile())
+                .start();
+    }
+}
