@@ -45,8 +45,7 @@ final class DumpCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         LogReport report = LogInspection.of(options.log(), group -> print(group, out));
-        ReportText.print(report, out);
-        return report.isSound() ? 0 : 1;
+        return options.print(report, out);
     }
 
     private void print(StoredGroup group, PrintWriter out) {
@@ -55,6 +54,10 @@ final class DumpCommand implements Callable<Integer> {
                 .toList();
         boolean isUnfiltered = from == 0 && to == Long.MAX_VALUE;
         if (selected.isEmpty() && !isUnfiltered) {
+            return;
+        }
+        if (options.isJson()) {
+            out.println(ReportJson.of(group, selected));
             return;
         }
         out.printf(

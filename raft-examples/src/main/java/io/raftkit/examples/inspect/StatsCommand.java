@@ -1,5 +1,6 @@
 package io.raftkit.examples.inspect;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.LogEntry;
 import io.raftkit.storage.mapdb.LogInspection;
@@ -40,6 +41,28 @@ final class StatsCommand implements Callable<Integer> {
     public Integer call() {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         LogReport report = LogInspection.of(options.log(), this::count);
+        if (options.isJson()) {
+            out.println(json(report));
+        } else {
+            print(report, out);
+        }
+        out.flush();
+        return report.isSound() ? 0 : 1;
+    }
+
+    private ObjectNode json(LogReport report) {
+        ObjectNode json = ReportJson.of(report)
+                .put("groups", groups)
+                .put("entries", entries)
+                .put("entryBytes", entryBytes)
+                .put("largestGroupEntries", largestGroup)
+                .put("largestEntryBytes", largestEntry);
+        ObjectNode types = json.putObject("entriesByType");
+        byType.forEach((type, count) -> types.put(type.name(), count));
+        return json;
+    }
+
+    private void print(LogReport report, PrintWriter out) {
         for (SegmentReport segment : report.segments()) {
             out.printf(
                     "%s: %d bytes, %d used, %d groups, %d entries%n",
@@ -61,8 +84,6 @@ final class StatsCommand implements Callable<Integer> {
                 "%d groups: %d entries in one on average, %d at most%n",
                 groups, average(entries, groups), largestGroup);
         out.println(report.isSound() ? "sound" : "DAMAGED: see 'storage verify'");
-        out.flush();
-        return report.isSound() ? 0 : 1;
     }
 
     private static long average(long total, long count) {

@@ -25,7 +25,6 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         LogReport report = LogInspection.of(options.log());
-        ReportText.print(report, Objects.requireNonNull(spec).commandLine().getOut());
-        return report.isSound() ? 0 : 1;
+        return options.print(report, Objects.requireNonNull(spec).commandLine().getOut());
     }
 }

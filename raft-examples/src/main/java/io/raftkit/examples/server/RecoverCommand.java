@@ -1,5 +1,7 @@
 package io.raftkit.examples.server;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.examples.kv.DiskKeyValueStore;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
@@ -67,6 +69,9 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Recover. Without this option, nothing is changed.")
     private boolean isConfirmed;
 
+    @Option(names = "--json", description = "Print JSON for scripts.")
+    private boolean isJson;
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -76,6 +81,9 @@ public final class RecoverCommand implements Callable<Integer> {
 
     @Spec
     private @Nullable CommandSpec spec;
+
+    /** The output for {@code --json}. Also printed after a failure, because it says whether data was changed. */
+    private final ObjectNode json = JsonNodeFactory.instance.objectNode().put("recovered", false);
 
     /** A surviving server: its locked directory, and its stores. */
     private record Opened(
@@ -135,10 +143,26 @@ public final class RecoverCommand implements Callable<Integer> {
                 survivors.add(Opened.at(path));
             }
             survivors.sort(Comparator.comparing(Opened::evidence).reversed());
+            survivors.forEach(this::addToJson);
             return recover(survivors.get(0), survivors.subList(1, survivors.size()));
         } finally {
+            if (isJson) {
+                printLine(json.toString());
+            }
             survivors.forEach(Opened::close);
         }
+    }
+
+    private void addToJson(Opened survivor) {
+        Evidence found = survivor.evidence();
+        json.withArray("survivors")
+                .addObject()
+                .put("data", survivor.path().toString())
+                .put("node", found.node().value())
+                .put("term", found.term())
+                .put("lastIndex", found.last().index())
+                .put("lastTerm", found.last().term())
+                .put("snapshotIndex", found.snapshot().index());
     }
 
     private int recover(Opened best, List<Opened> others) throws IOException {
@@ -160,6 +184,7 @@ public final class RecoverCommand implements Callable<Integer> {
         write(record, findings.toArray(String[]::new));
         Configuration alone = best.survivor().beginNewCluster(listening.toString());
         String done = "Node " + evidence.node() + " is the only member of the new cluster " + alone.clusterId() + ".";
+        json.put("recovered", true).put("cluster", alone.clusterId().toString());
         print(done);
         write(record, done);
         for (Opened other : others) {
@@ -229,6 +254,14 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private void print(String line) {
+        if (isJson) {
+            json.withArray("messages").add(line);
+        } else {
+            printLine(line);
+        }
+    }
+
+    private void printLine(String line) {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
         out.println(line);
         out.flush();

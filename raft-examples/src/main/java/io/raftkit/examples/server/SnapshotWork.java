@@ -1,5 +1,7 @@
 package io.raftkit.examples.server;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.model.Snapshot;
 import io.raftkit.snapshot.SnapshotArchive;
 import java.io.IOException;
@@ -15,6 +17,9 @@ import picocli.CommandLine.Spec;
 
 /** The common part of the snapshot commands: a progress bar while a file is processed, then one line of result. */
 final class SnapshotWork {
+    @Option(names = "--json", description = "Print JSON for scripts.")
+    private boolean isJson;
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -39,9 +44,18 @@ final class SnapshotWork {
         bar.clear();
         PrintWriter out =
                 Objects.requireNonNull(command, "picocli sets it").commandLine().getOut();
-        out.println(result.apply(snapshot));
+        String done = result.apply(snapshot);
+        out.println(isJson ? json(snapshot).put("done", done) : done);
         out.flush();
         return 0;
+    }
+
+    private static ObjectNode json(Snapshot snapshot) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("index", snapshot.index())
+                .put("term", snapshot.lastIncluded().term())
+                .put("sizeBytes", snapshot.sizeBytes());
     }
 
     /** The contents of a snapshot in words. */

@@ -2,6 +2,8 @@ package io.raftkit.examples.inspect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.examples.Main;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
@@ -125,6 +127,28 @@ class StorageCommandTest {
                 .contains("2@1 COMMAND, 9 bytes: command 2")
                 .contains("command 3")
                 .doesNotContain("command 1", "command 4");
+    }
+
+    @Test
+    void scriptsGetJson() throws IOException {
+        assertThat(json(0, "stats").at("/0/entriesByType/COMMAND").asInt()).isEqualTo(5);
+        JsonNode dumped = json(0, "dump");
+        assertThat(dumped)
+                .as("five writes, the group written on closing, and the report")
+                .hasSize(7);
+        assertThat(dumped.at("/1/entries/0/payload").binaryValue()).asString().isEqualTo("command 2");
+        assertThat(dumped.at("/6/sound").asText()).isEqualTo("true");
+        damage();
+        JsonNode damaged = json(1, "verify");
+        assertThat(damaged.at("/0/sound").asText()).isEqualTo("false");
+        assertThat(damaged.at("/0/unreadable/0/firstIndex").asInt()).isEqualTo(3);
+    }
+
+    /** The lines that a command prints, as an array. */
+    private JsonNode json(int exitCode, String tool) throws IOException {
+        out.getBuffer().setLength(0);
+        assertThat(run("storage", tool, "--data", data.toString(), "--json")).isEqualTo(exitCode);
+        return new ObjectMapper().readTree(out.toString().lines().toList().toString());
     }
 
     @Test

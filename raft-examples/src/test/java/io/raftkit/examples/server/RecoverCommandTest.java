@@ -2,6 +2,8 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.examples.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,6 +53,16 @@ class RecoverCommandTest {
         assertThat(run("--data", first.toString(), "--yes")).isEqualTo(1);
         assertThat(errors.toString()).contains("there is nothing to recover: these are a majority of the voters [1]");
         assertThat(printed.toString()).contains("term 3, last entry 10@3", "members [1=127.0.0.1:7001]");
+    }
+
+    @Test
+    void scriptsGetJson() throws IOException {
+        assertThat(run("--data", first.toString(), "--json")).isZero();
+        assertThat(run("--data", first.toString(), "--json", "--yes")).isZero();
+        JsonNode both =
+                new ObjectMapper().readTree(printed.toString().lines().toList().toString());
+        assertThat(both.findValuesAsText("recovered")).containsExactly("false", "true");
+        assertThat(both.at("/0/survivors/0/lastIndex").asInt()).isEqualTo(9);
     }
 
     @Test

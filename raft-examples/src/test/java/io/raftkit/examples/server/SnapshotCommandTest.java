@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.examples.Main;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.examples.kv.Queries;
@@ -97,6 +99,17 @@ class SnapshotCommandTest {
             }
         }
         assertThat(readable).isEmpty();
+    }
+
+    @Test
+    void scriptsGetJson() throws IOException {
+        String file = directory.resolve("a \"backup\"").toString();
+        assertThat(run("export", "--data", serverWithSnapshots().toString(), "--file", file, "--json"))
+                .isZero();
+        JsonNode json = new ObjectMapper().readTree(printed.toString());
+        assertThat(json.path("index").asInt()).isEqualTo(20);
+        assertThat(json.path("sizeBytes").asInt()).isEqualTo(SIZE);
+        assertThat(json.path("done").asText()).endsWith(file);
     }
 
     @Test
