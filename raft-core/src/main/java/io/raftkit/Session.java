@@ -388,7 +388,7 @@ public final class Session implements AutoCloseable {
     private void resendLater() {
         if (!isResendScheduled && end == null) {
             isResendScheduled = true;
-            link.schedule(delay, this::resend);
+            link.scheduleRetry(delay, this::resend);
             delay = Duration.ofMillis(Math.min(2 * delay.toMillis(), LONGEST_DELAY.toMillis()));
         }
     }
@@ -447,7 +447,7 @@ public final class Session implements AutoCloseable {
     private synchronized void renewSoon() {
         if (!isRenewalScheduled) {
             isRenewalScheduled = true;
-            link.schedule(LONGEST_DELAY, () -> {
+            link.scheduleRetry(LONGEST_DELAY, () -> {
                 synchronized (this) {
                     isRenewalScheduled = false;
                 }

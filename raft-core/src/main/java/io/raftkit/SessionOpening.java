@@ -71,7 +71,7 @@ final class SessionOpening {
                     } else if (failure == null) {
                         opened.completeExceptionally(new OverloadedException("the cluster has too many sessions"));
                     } else if (link.nanoTime() < deadline) {
-                        link.schedule(DELAY, () -> attemptAfter(last + 1));
+                        link.scheduleRetry(DELAY, () -> attemptAfter(last + 1));
                     } else {
                         opened.completeExceptionally(failure);
                     }

@@ -164,7 +164,7 @@ final class Undecided {
 
     private void askAgain() {
         if (!answer.isDone()) {
-            link.schedule(DELAY, this::send);
+            link.scheduleRetry(DELAY, this::send);
         }
     }
 }

@@ -164,6 +164,11 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         });
     }
 
+    /** A random part of a delay, at least half, so that clients do not come back together. */
+    private static Duration withJitter(long nanos) {
+        return Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos + 1));
+    }
+
     private OverloadedException overloaded() {
         return new OverloadedException("requests of maxPendingBytes, " + options.maxPendingBytes() + ", are pending");
     }
@@ -214,10 +219,10 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
                     && (hadNoEffect || !request.kind().hasEffect());
         }
 
-        /** Doubles with each attempt, and is random, so that clients do not come back together. */
+        /** Doubles with each attempt. */
         private Duration delay() {
             long longest = Math.min(LONGEST_DELAY.toNanos(), SHORTEST_DELAY.toNanos() << Math.min(attempt, 10));
-            return Duration.ofNanos(ThreadLocalRandom.current().nextLong(longest / 2, longest));
+            return withJitter(longest);
         }
     }
 
@@ -419,6 +424,11 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         @Override
         public void schedule(Duration delay, Runnable task) {
             servers.schedule(delay, task);
+        }
+
+        @Override
+        public void scheduleRetry(Duration delay, Runnable task) {
+            servers.schedule(withJitter(delay.toNanos()), task);
         }
 
         @Override

@@ -48,6 +48,11 @@ public interface SessionLink {
     /** Runs a task after a delay, on a thread that the application cannot block; not if the link was closed. */
     void schedule(Duration delay, Runnable task);
 
+    /** Schedules another attempt after a failure. Clients vary the delay, so that they do not come back together. */
+    default void scheduleRetry(Duration delay, Runnable task) {
+        schedule(delay, task);
+    }
+
     /** Calls {@code action} when the link is closed, or at once if it was; perhaps several times. */
     void onClose(Runnable action);
 
