@@ -55,7 +55,10 @@ final class KeyValueServer implements AutoCloseable {
     /** What a command has besides the pair: the headers of the request, and its place in a session. */
     private static final int MAX_EXTRA_BYTES = 1 << 10;
 
-    private final StatePlace place;
+    /** Where a server stores its data, and {@linkplain RaftNodeBuilder#newestFeatures in which format}. */
+    record Storage(Path directory, StatePlace place, int newestFeatures) {}
+
+    private final Storage storage;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
@@ -75,8 +78,8 @@ final class KeyValueServer implements AutoCloseable {
     /** Whether others have told this node that it was removed. Its own log may lack the entry that has done so. */
     private volatile boolean isRemoved;
 
-    private KeyValueServer(StatePlace place) {
-        this.place = place;
+    private KeyValueServer(Storage storage) {
+        this.storage = storage;
     }
 
     /**
@@ -86,10 +89,10 @@ final class KeyValueServer implements AutoCloseable {
      * @throws io.raftkit.error.RaftException if the log, the snapshots or the transport cannot be opened
      */
     static KeyValueServer start(
-            ServerPlan plan, Path data, StatePlace place, PeerSecurity peers, AccessTokens tokens, JoinRules joining) {
-        KeyValueServer server = new KeyValueServer(place);
+            ServerPlan plan, Storage storage, PeerSecurity peers, AccessTokens tokens, JoinRules joining) {
+        KeyValueServer server = new KeyValueServer(storage);
         try {
-            server.open(plan, data, peers, tokens, joining);
+            server.open(plan, peers, tokens, joining);
             return server;
         } catch (RuntimeException e) {
             server.close();
@@ -114,12 +117,13 @@ final class KeyValueServer implements AutoCloseable {
         }
     }
 
-    private void open(ServerPlan plan, Path data, PeerSecurity peers, AccessTokens tokens, JoinRules joining) {
+    private void open(ServerPlan plan, PeerSecurity peers, AccessTokens tokens, JoinRules joining) {
         peers.requireAllowed(plan);
         requireFree(plan);
         HttpApi http = bindHttp(plan);
         opened.push(http);
-        ServerDirectory directory = ServerDirectory.open(data, plan.self().id());
+        ServerDirectory directory =
+                ServerDirectory.open(storage.directory(), plan.self().id());
         opened.push(directory);
         NettyTransport transport = peers.transport(plan.self());
         RaftNode node = node(plan, directory, transport, joining);
@@ -159,13 +163,14 @@ final class KeyValueServer implements AutoCloseable {
 
     private RaftNode node(ServerPlan plan, ServerDirectory directory, Transport transport, JoinRules joining) {
         FormerMembers former = new FormerMembers(directory.removed());
-        StateMachine state = place.open(directory);
+        StateMachine state = storage.place().open(directory);
         if (state instanceof AutoCloseable closeable) {
             opened.push(closeable);
         }
         return membership(plan)
                 .admission(joining.admission(former::contains))
                 .stateMachine(state)
+                .newestFeatures(storage.newestFeatures())
                 .applicationVersion(Commands.VERSION)
                 .log(MapDbLogStore.open(directory.log()))
                 .snapshots(FileSnapshotStore.open(directory.snapshots()))

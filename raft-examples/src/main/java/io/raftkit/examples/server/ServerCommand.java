@@ -1,5 +1,6 @@
 package io.raftkit.examples.server;
 
+import io.raftkit.model.Levels;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,6 +10,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Runs one node of the key-value store until it is stopped. */
@@ -79,6 +81,13 @@ public final class ServerCommand implements Callable<Integer> {
             description = "Keep the pairs on the heap, or on disk if they are too many. Default: heap.")
     private StatePlace place = StatePlace.HEAP;
 
+    @Option(
+            names = "--newest-features",
+            paramLabel = "N",
+            description = "With 0, the cluster begins to use nothing that versions without sessions cannot read, so"
+                    + " that you can return to them. Default: ${DEFAULT-VALUE}.")
+    private int newestFeatures = Levels.NEWEST;
+
     /** The source of the node addresses: the cluster file, or members to join. */
     static final class Source {
         @Option(names = "--config", paramLabel = "FILE", description = "The cluster file.")
@@ -126,11 +135,16 @@ public final class ServerCommand implements Callable<Integer> {
         if (data == null || spec == null) {
             throw new IllegalStateException("picocli sets required options");
         }
+        if (newestFeatures < 0 || newestFeatures > Levels.NEWEST) {
+            throw new ParameterException(
+                    spec.commandLine(), "--newest-features is 0 to " + Levels.NEWEST + ", not " + newestFeatures);
+        }
+        KeyValueServer.Storage storage = new KeyValueServer.Storage(data, place, newestFeatures);
         ServerPlan plan = plan();
         ClusterNode self = plan.self();
         PrintWriter out = spec.commandLine().getOut();
         try (KeyValueServer server =
-                KeyValueServer.start(plan, data, place, security.peers(), security.tokens(self), security.joining())) {
+                KeyValueServer.start(plan, storage, security.peers(), security.tokens(self), security.joining())) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
             out.printf(
                     "node %d listens on %s, http://%s, data in %s%n",

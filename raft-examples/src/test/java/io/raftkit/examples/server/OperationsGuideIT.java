@@ -87,8 +87,7 @@ class OperationsGuideIT {
             END
             chmod +x raft-examples/raftkit
             java() {
-              if [ "$BASHPID" = "$$" ]; then run=; else run=exec; fi  # in the background, $! is the server itself
-              $run %5$s "${@:3}"
+              %5$s "${@:3}"
             }
             """.formatted(
                         http(1),
