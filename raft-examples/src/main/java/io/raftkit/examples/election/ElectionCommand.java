@@ -67,12 +67,12 @@ public final class ElectionCommand implements Callable<Integer> {
             for (int i = 0; i < INSTANCES; i++) {
                 start(i, ports, directory);
             }
-            int worker = awaitWorker(ports);
+            int worker = awaitWorker(ports, -1);
             print(out, name(worker) + " works");
 
             long stoppedAt = System.nanoTime();
             processes.get(worker).destroy();
-            int next = awaitWorker(ports);
+            int next = awaitWorker(ports, worker);
             print(out, "stopped " + name(worker) + ": " + name(next) + " works after " + since(stoppedAt));
             processes.get(worker).waitFor();
             start(worker, ports, directory);
@@ -80,7 +80,7 @@ public final class ElectionCommand implements Callable<Integer> {
 
             long killedAt = System.nanoTime();
             processes.get(next).destroyForcibly().waitFor();
-            int last = awaitWorker(ports);
+            int last = awaitWorker(ports, next);
             print(
                     out,
                     "killed " + name(next) + ": " + name(last) + " works after " + since(killedAt)
@@ -130,12 +130,14 @@ public final class ElectionCommand implements Callable<Integer> {
         }
     }
 
-    private int awaitWorker(List<Integer> ports) throws IOException, InterruptedException {
+    /** Does not ask the {@code former} worker, which may not have handled its signal yet. */
+    private int awaitWorker(List<Integer> ports, int former) throws IOException, InterruptedException {
         return await(
                 "an instance that works",
                 () -> IntStream.range(0, INSTANCES)
                         .boxed()
-                        .filter(i -> ask(ports.get(INSTANCES + i)).endsWith(" works"))
+                        .filter(i ->
+                                i != former && ask(ports.get(INSTANCES + i)).endsWith(" works"))
                         .findFirst());
     }
 

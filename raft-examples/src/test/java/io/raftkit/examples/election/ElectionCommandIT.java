@@ -18,7 +18,7 @@ class ElectionCommandIT {
 
         assertThat(printed.toString())
                 .containsPattern("n\\d works")
-                .containsPattern("stopped n\\d: n\\d works after \\d")
-                .containsPattern("killed n\\d: n\\d works after \\d");
+                .containsPattern("stopped (n\\d): (?!\\1)n\\d works after \\d")
+                .containsPattern("killed (n\\d): (?!\\1)n\\d works after \\d");
     }
 }
