@@ -104,6 +104,9 @@ public final class ServersCommand {
                 new TextTable().row("", "requests/s", "p50 ms", "p99 ms", "CPU µs of the servers", "RaftKit / etcd");
         Duration window = options.time("window", "5s");
         Duration warmUp = options.time("warmup", "180s");
+        if (window.isZero()) {
+            throw new UsageException("--window must be longer than 0");
+        }
         ours.warmUp(warmUp, window);
         other.warmUp(warmUp.dividedBy(WARM_UP_RATIO), window);
         for (Kind kind : Kind.values()) {

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.RaftGroup;
@@ -21,10 +23,30 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.TimeDuration;
 
 /** Apache Ratis, with gRPC and its segmented log. */
-public final class RatisLibrary implements RaftLibrary {
+public class RatisLibrary implements RaftLibrary {
     private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(0, 1));
     private static final int LIMIT = 65_536;
     private static final int SUBMITTERS = 32;
+
+    /** The same with requests through Ratis' asynchronous client, which keeps their order like a session. */
+    public static final class WithClient extends RatisLibrary {
+        @Override
+        public String name() {
+            return "ratis-client";
+        }
+
+        @Override
+        Member member(RaftServer server, RaftGroup group) {
+            RaftProperties properties = new RaftProperties();
+            RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, LIMIT);
+            RaftClient client = RaftClient.newBuilder()
+                    .setRaftGroup(group)
+                    .setLeaderId(server.getId())
+                    .setProperties(properties)
+                    .build();
+            return new RatisMember(server, GROUP, client);
+        }
+    }
 
     @Override
     public String name() {
@@ -71,7 +93,11 @@ public final class RatisLibrary implements RaftLibrary {
                 .setStateMachine(new RatisStateMachine(map))
                 .build();
         server.start();
-        return new RatisMember(server, GROUP);
+        return member(server, RaftGroup.valueOf(GROUP, peers));
+    }
+
+    Member member(RaftServer server, RaftGroup group) {
+        return new RatisMember(server, group.getGroupId(), null);
     }
 
     private static RaftProperties properties(MemberConfig config) {
