@@ -42,6 +42,11 @@ public final class Counter {
         return coordination.query(Messages.queryCounter(name)).thenApply(answer -> answer.longAt(0));
     }
 
+    /** Like {@link #incrementAndGet}. */
+    public CompletableFuture<Long> incrementAndGetAsync() {
+        return addAndGetAsync(1);
+    }
+
     /** Like {@link #addAndGet}. */
     public CompletableFuture<Long> addAndGetAsync(long delta) {
         return coordination.propose(Messages.add(name, delta)).thenApply(answer -> answer.longAt(0));
