@@ -30,8 +30,8 @@ final class SessionWrites {
     CompletableFuture<Bytes> propose(Bytes command, Duration limit) {
         CompletableFuture<@Nullable Session> opening = session();
         Session open = opening.getNow(null);
-        if (open != null) {
-            return open.propose(command, limit);
+        if (open != null) { // needs no timer; an exception fails the result, as below
+            return opening.thenCompose(same -> open.propose(command, limit));
         }
         long start = System.nanoTime();
         return opening.copy()
