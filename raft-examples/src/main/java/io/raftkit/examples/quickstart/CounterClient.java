@@ -31,7 +31,7 @@ public final class CounterClient {
                 Bytes handle = undecided.handle(); // store it, and you can ask after a restart of this process, too
                 return Session.ask(client, handle, Duration.ofMinutes(1)).join();
             }
-            throw e; // nothing was added
+            throw e; // the type of its cause says whether the number may have been added
         }
     }
 }
