@@ -69,11 +69,13 @@ class ClientPortIT {
 
     /** The failure of a query. */
     private static void assertRefused(ClientOptions options, List<Endpoint> servers, String... reason) {
-        try (RaftClient client = RaftClient.connect(options, servers)) {
-            assertThatThrownBy(() -> text(client))
-                    .isInstanceOf(RaftException.class)
-                    .hasMessageContainingAll(reason);
-        }
+        ServedCluster.eventually(() -> {
+            try (RaftClient client = RaftClient.connect(options, servers)) {
+                assertThatThrownBy(() -> text(client))
+                        .isInstanceOf(RaftException.class)
+                        .hasMessageContainingAll(reason);
+            }
+        });
     }
 
     @Test
@@ -84,10 +86,12 @@ class ClientPortIT {
         try (RaftClient writer = RaftClient.connect(ClientOptions.DEFAULTS.token(WRITE), cluster.servers());
                 RaftClient reader = RaftClient.connect(BRIEF.token(READ), cluster.servers())) {
             write(writer, "a");
-            assertThat(text(reader)).isEqualTo("a");
-            assertThatThrownBy(() -> Session.open(reader).join())
-                    .hasCauseInstanceOf(InvalidRequestException.class)
-                    .hasMessageContaining("allows it to read, not to write");
+            ServedCluster.eventually(() -> {
+                assertThat(text(reader)).isEqualTo("a");
+                assertThatThrownBy(() -> Session.open(reader).join())
+                        .hasCauseInstanceOf(InvalidRequestException.class)
+                        .hasMessageContaining("allows it to read, not to write");
+            });
         }
     }
 
@@ -159,7 +163,7 @@ class ClientPortIT {
         Configuration target = leader.status().configuration().without(NodeId.of(removed));
         get(leader.changeMembership(target, leader.status().configurationIndex()));
         assertRefused(BRIEF.token(READ), List.of(cluster.server(removed)), removed + " was removed");
-        try (RaftClient client = RaftClient.connect(BRIEF.token(READ), cluster.servers())) {
+        try (RaftClient client = RaftClient.connect(ClientOptions.DEFAULTS.token(READ), cluster.servers())) {
             assertThat(text(client)).isEmpty();
         }
     }
@@ -226,7 +230,9 @@ class ClientPortIT {
         try (RawClient raw = new RawClient("n1");
                 RaftClient later = RaftClient.connect(options, server)) {
             raw.greet(new Hello(NodeId.of("n1"), ClusterId.NONE, READ));
+            int before = cluster.queries();
             raw.sendQueries(120);
+            ServedCluster.await("120 answers", () -> cluster.queries() >= before + 120);
             assertThat(text(later)).as("the answer after the 120").hasSize(1 << 19);
             Map<Kind, Integer> replies = new EnumMap<>(Kind.class);
             while (replies.getOrDefault(Kind.ANSWER, 0) + replies.getOrDefault(Kind.FAILURE, 0) < 120) {

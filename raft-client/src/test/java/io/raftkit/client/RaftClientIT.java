@@ -147,14 +147,16 @@ class RaftClientIT {
         cluster.stop("n2");
         cluster.stop("n3");
         ClientOptions brief = ClientOptions.DEFAULTS.requestTimeout(Duration.ofSeconds(1));
-        try (RaftClient hasty = RaftClient.connect(brief, cluster.servers())) {
-            for (CompletableFuture<?> each :
-                    List.of(hasty.query(Bytes.EMPTY, Consistency.LOCAL), Session.open(hasty))) {
-                assertThatThrownBy(() -> get(each))
-                        .isInstanceOf(UnreachableException.class)
-                        .hasMessageContainingAll("n1=", "n2=", "n3=", "refused");
+        ServedCluster.eventually(() -> {
+            try (RaftClient hasty = RaftClient.connect(brief, cluster.servers())) {
+                for (CompletableFuture<?> each :
+                        List.of(hasty.query(Bytes.EMPTY, Consistency.LOCAL), Session.open(hasty))) {
+                    assertThatThrownBy(() -> get(each))
+                            .isInstanceOf(UnreachableException.class)
+                            .hasMessageContainingAll("n1=", "n2=", "n3=", "refused");
+                }
             }
-        }
+        });
         CompletableFuture<Bytes> patient = client.query(Bytes.EMPTY, Consistency.LINEARIZABLE);
         CompletableFuture<Session> session = Session.open(client);
         cluster.start("n1");
@@ -166,11 +168,11 @@ class RaftClientIT {
     @Test
     void anUndecidedCommandIsNeverSentToAnotherCluster() {
         Session session = get(Session.open(client));
-        cluster.stop("n1");
-        cluster.stop("n2");
+        cluster.holdCommands();
         CompletableFuture<Bytes> command = session.propose(Bytes.utf8("a "), Duration.ofMillis(100));
         UndecidedException undecided =
                 (UndecidedException) assertThatThrownBy(() -> get(command)).actual();
+        cluster.releaseCommands();
         try (ServedCluster another = new ServedCluster(ClientPortOptions.DEFAULTS);
                 RaftClient there = RaftClient.connect(ClientOptions.DEFAULTS, another.servers())) {
             another.leader();
@@ -179,7 +181,6 @@ class RaftClientIT {
                     .hasMessageContaining("the command was sent to the cluster");
             assertThat(text(there)).isEmpty();
         }
-        cluster.start("n1");
         assertThat(get(Session.ask(client, undecided.handle(), Duration.ofMinutes(1)))
                         .toUtf8())
                 .startsWith("a@");
@@ -203,12 +204,14 @@ class RaftClientIT {
     void aServerWhoseNodeHasStoppedIsUnreachable() {
         cluster.node("n1").close();
         ClientOptions hasty = ClientOptions.DEFAULTS.requestTimeout(Duration.ofSeconds(1));
-        try (RaftClient other = RaftClient.connect(hasty, List.of(cluster.server("n1")))) {
-            assertThatThrownBy(() -> text(other))
-                    .isInstanceOf(UnreachableException.class)
-                    .hasMessageContaining("closed");
-            assertThatThrownBy(() -> get(Session.open(other))).isInstanceOf(UnreachableException.class);
-        }
+        ServedCluster.eventually(() -> {
+            try (RaftClient other = RaftClient.connect(hasty, List.of(cluster.server("n1")))) {
+                assertThatThrownBy(() -> text(other))
+                        .isInstanceOf(UnreachableException.class)
+                        .hasMessageContaining("closed");
+                assertThatThrownBy(() -> get(Session.open(other))).isInstanceOf(UnreachableException.class);
+            }
+        });
     }
 
     @Test

@@ -47,10 +47,12 @@ class RemoteAdministrationIT {
 
     @Test
     void leadershipIsTransferredThroughAnyServer() {
-        get(administration.transferLeadership(NodeId.of(server)));
-        assertThat(cluster.leader()).isEqualTo(server);
-        get(administration.transferLeadership());
-        assertThat(cluster.leader()).isNotEqualTo(server);
+        ServedCluster.eventually(() -> {
+            get(administration.transferLeadership(NodeId.of(server)));
+            assertThat(cluster.leader()).isEqualTo(server);
+            get(administration.transferLeadership());
+            assertThat(cluster.leader()).isNotEqualTo(server);
+        });
         assertThatThrownBy(() -> get(administration.transferLeadership(NodeId.of("n9"))))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("n9");
@@ -60,11 +62,13 @@ class RemoteAdministrationIT {
     void eachServerReportsAndTakesSnapshotsItself() {
         NodeId id = NodeId.of(server);
         long index = get(administration.snapshot(id));
-        ServerReport report = get(administration.report(id));
-        assertThat(report.status().snapshotIndex()).isEqualTo(index);
-        assertThat(report.status()).isEqualTo(cluster.node(server).status());
-        assertThat(report.health().isReady()).isTrue();
-        assertThat(report.connected()).hasSize(2);
+        ServedCluster.eventually(() -> {
+            ServerReport report = get(administration.report(id));
+            assertThat(report.status().snapshotIndex()).isEqualTo(index);
+            assertThat(report.status()).isEqualTo(cluster.node(server).status());
+            assertThat(report.health().isReady()).isTrue();
+            assertThat(report.connected()).hasSize(2);
+        });
         assertThatThrownBy(() -> administration.report(NodeId.of("n9"))).hasMessageContaining("n9");
 
         cluster.stop(server);

@@ -9,6 +9,7 @@ import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
@@ -21,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -37,13 +40,16 @@ final class ServedCluster implements AutoCloseable {
     private final Map<String, MemorySnapshotStore> snapshots = new TreeMap<>();
     private final Map<String, RaftNode> nodes = new TreeMap<>();
     private final Map<String, ClientPort> ports = new TreeMap<>();
+    private final AtomicInteger queries = new AtomicInteger();
+    private volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
 
     /** Appends commands to a text, which is the answer to every query, and publishes each. */
-    private static final class Text implements StateMachine {
+    private final class Text implements StateMachine {
         private final StringBuilder text = new StringBuilder();
 
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
+            mayApply.join();
             text.append(command.toUtf8());
             context.publish(Bytes.copyOf(command.toByteArray()));
             return Bytes.utf8(command.toUtf8().strip() + "@" + text.length());
@@ -51,6 +57,7 @@ final class ServedCluster implements AutoCloseable {
 
         @Override
         public Bytes query(Bytes query) {
+            queries.incrementAndGet();
             return Bytes.utf8(text.toString());
         }
 
@@ -119,21 +126,36 @@ final class ServedCluster implements AutoCloseable {
         nodes.remove(id);
     }
 
+    /** Commands get no answer until {@link #releaseCommands}. */
+    void holdCommands() {
+        mayApply = new CompletableFuture<>();
+    }
+
+    void releaseCommands() {
+        mayApply.complete(true);
+    }
+
     /** Disconnects a node from the others, but not from its clients. */
     void isolate(String id) {
         network.disconnect(NodeId.of(id));
     }
 
+    /** Waits until all nodes know the same leader, and have applied an entry. */
     String leader() {
-        await(
-                "a leader that all know",
-                () -> nodes.values().stream()
-                                        .map(node -> node.status().leader())
-                                        .distinct()
-                                        .count()
-                                == 1
-                        && nodes.values().iterator().next().status().leader() != null);
-        return String.valueOf(nodes.values().iterator().next().status().leader());
+        AtomicReference<String> found = new AtomicReference<>("");
+        await("a leader that all know", () -> {
+            List<NodeStatus> all = nodes.values().stream().map(RaftNode::status).toList();
+            NodeId leader = all.get(0).leader();
+            found.set(String.valueOf(leader));
+            return all.stream().anyMatch(NodeStatus::isLeader)
+                    && all.stream().allMatch(each -> Objects.equals(each.leader(), leader) && each.lastApplied() > 0);
+        });
+        return Objects.requireNonNull(found.get());
+    }
+
+    /** The number of queries that all state machines have answered. */
+    int queries() {
+        return queries.get();
     }
 
     String follower() {
@@ -159,6 +181,22 @@ final class ServedCluster implements AutoCloseable {
         }
     }
 
+    /** Repeats steps that fail if the process is paused, or the leader changes. */
+    static void eventually(Runnable steps) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+        await("steps that succeed", () -> {
+            try {
+                steps.run();
+                return true;
+            } catch (AssertionError | RaftException e) {
+                if (System.nanoTime() > end) {
+                    throw e;
+                }
+                return false;
+            }
+        });
+    }
+
     static void await(String what, BooleanSupplier condition) {
         for (int i = 0; i < SECONDS * 100; i++) {
             if (condition.getAsBoolean()) {
@@ -171,6 +209,7 @@ final class ServedCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        releaseCommands();
         Stream.of("n1", "n2", "n3").filter(nodes::containsKey).forEach(this::stop);
     }
 }

@@ -33,6 +33,7 @@ public final class Jvm {
     public static List<String> command(Class<?> program, String... options) {
         // A JVM that cannot use the archive runs without it, and must not say so in the program's output.
         List<String> command = java(JARS_FIRST, "-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:disable");
+        command.add("-Xlog:all=warning:stderr");
         command.addAll(List.of(options));
         command.add(program.getName());
         return command;

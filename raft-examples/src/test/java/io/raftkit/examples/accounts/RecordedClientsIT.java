@@ -31,6 +31,7 @@ public class RecordedClientsIT {
                             add("client 1", sessions.get(0), i % 7),
                             add("client 2", sessions.get(1), -i % 5),
                             balance("client 3", nodes.get(2)))
+                    .exceptionally(failure -> null) // the recorder notes it
                     .join();
         }
         nodes.forEach(RaftNode::close);

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -73,9 +74,18 @@ class ClientAccessIT {
                     "127.0.0.1:0",
                     ClientPortOptions.DEFAULTS.tls(tls).tokens("the token to read", "the token to write", TOKEN)));
         }
+        awaitMembers(3);
+    }
+
+    /** Each command asks any node, which may lag. */
+    private void awaitMembers(int count) {
         Eventually.holds(
-                "a leader that all know",
-                () -> nodes.stream().allMatch(node -> node.status().leader() != null));
+                "a leader and " + count + " members that all know",
+                () -> nodes.stream()
+                        .map(RaftNode::status)
+                        .allMatch(each -> each.leader() != null
+                                && each.configuration().members().size() == count
+                                && each.lastApplied() >= each.configurationIndex()));
     }
 
     private Path file(String name, String type) {
@@ -111,6 +121,14 @@ class ClientAccessIT {
         return printed.toString();
     }
 
+    /** Runs a command until it succeeds, and returns what it prints then. */
+    private String repeat(String command) {
+        return Eventually.returns(command, () -> {
+            StringWriter printed = new StringWriter();
+            return execute(command, printed) == 0 ? Optional.of(printed.toString()) : Optional.empty();
+        });
+    }
+
     private int execute(String command, StringWriter printed) {
         List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
         arguments.addAll(List.of(
@@ -127,16 +145,15 @@ class ClientAccessIT {
 
     @Test
     void statusAndMembersArePrintedAsForTheExampleServer() throws Exception {
-        Eventually.holds("all servers to answer", () -> execute("status", new StringWriter()) == 0);
-        assertThat(run(0, "status").lines().toList())
+        assertThat(repeat("status").lines().toList())
                 .hasSize(4)
                 .first()
                 .asString()
                 .startsWith("NODE  ROLE ")
                 .contains("CONNECTED TO");
-        JsonNode views = Cluster.JSON.readTree(run(0, "status --json"));
+        JsonNode views = Cluster.JSON.readTree(repeat("status --json"));
         assertThat(views.findValuesAsText("role")).hasSize(3).containsOnlyOnce("leader");
-        assertThat(run(0, "member list").lines()).hasSize(4).anyMatch(line -> line.endsWith("voter     leader"));
+        assertThat(repeat("member list").lines()).hasSize(4).anyMatch(line -> line.endsWith("voter     leader"));
 
         ClientPort closed = ports.set(2, ports.get(1)); // which then says that it is n2
         closed.close();
@@ -146,9 +163,11 @@ class ClientAccessIT {
     @Test
     void membersAndLeaderAreChanged() {
         run(0, "member add n4 memory:4");
-        assertThat(run(0, "member list")).contains("n4    memory:4  learner");
+        awaitMembers(4);
+        assertThat(repeat("member list")).contains("n4    memory:4  learner");
         run(1, "member add n4 memory:4");
         run(0, "member remove n4");
+        awaitMembers(3);
         run(1, "member remove n4");
         assertThat(errors.toString()).contains("node n4 is already a member", "node n4 is no member");
 
@@ -157,7 +176,7 @@ class ClientAccessIT {
                 .map(node -> node.id().value())
                 .findFirst()
                 .orElseThrow();
-        assertThat(run(0, "leader transfer " + next)).contains("node " + next + " leads");
+        assertThat(repeat("leader transfer " + next)).contains("node " + next + " leads");
         assertThat(run(0, "snapshot take")).startsWith("up to entry ");
         assertThat(nodes.get(0).status().snapshotIndex()).isPositive();
     }
@@ -172,7 +191,7 @@ class ClientAccessIT {
                 .contains("expected host:port", "a node id is")
                 .doesNotContain("unexpected")
                 .hasLineCount(4);
-        assertThat(run(0, "member list").lines()).hasSize(4);
+        assertThat(repeat("member list").lines()).hasSize(4);
     }
 
     @Test

@@ -1,17 +1,20 @@
 package io.raftkit.examples.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.Consistency;
 import io.raftkit.Session;
 import io.raftkit.client.ClientOptions;
 import io.raftkit.client.RaftClient;
+import io.raftkit.error.EventsDroppedException;
 import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Jvm;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.Queries;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import io.raftkit.testkit.history.Call;
@@ -80,7 +83,7 @@ class ClientsIT {
 
     @AfterEach
     void killAll() {
-        processes.forEach(Process::destroyForcibly);
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
         threads.shutdownNow();
     }
 
@@ -141,6 +144,22 @@ class ClientsIT {
         assertThat(watching.get(5, TimeUnit.MINUTES))
                 .as("events that were seen once and in order")
                 .isEqualTo(last);
+        eventsBeforeSnapshotsAreReportedAsDroppedAfterARestart();
+    }
+
+    private void eventsBeforeSnapshotsAreReportedAsDroppedAfterARestart() throws Exception {
+        awaitAll();
+        try (RaftClient client = connect(servers)) {
+            for (int i = 0; i < servers.size(); i++) {
+                NodeId id = servers.get(i).id();
+                Eventually.succeeds(
+                        "a snapshot of " + id, () -> client.administration().snapshot(id));
+                processes.get(i).destroyForcibly().waitFor();
+                processes.set(i, start(i));
+            }
+            awaitAll();
+            assertThatThrownBy(() -> client.events(1).join()).hasCauseInstanceOf(EventsDroppedException.class);
+        }
     }
 
     private static Process stopped(Process process) {

@@ -33,7 +33,7 @@ class CounterServerIT {
 
     @AfterEach
     void killServers() {
-        servers.forEach(Process::destroyForcibly);
+        servers.forEach(server -> server.destroyForcibly().onExit().join());
     }
 
     private Process start(Class<?> program, List<String> arguments) throws IOException {
@@ -41,7 +41,8 @@ class CounterServerIT {
         command.addAll(arguments);
         return new ProcessBuilder(command)
                 .directory(directory.toFile())
-                .redirectError(directory.resolve("log.txt").toFile())
+                .redirectError(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("log.txt").toFile()))
                 .start();
     }
 

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -56,19 +57,24 @@ class ServerMetricsIT {
 
     @BeforeEach
     void scrape() throws Exception {
-        Eventually.holds(
-                "a leader", () -> nodes.stream().anyMatch(node -> node.status().isLeader()));
-        RaftNode leader = nodes.stream()
-                .filter(node -> node.status().isLeader())
-                .findFirst()
-                .orElseThrow();
+        Eventually.holds("the metrics of a leader", () -> {
+            Optional<RaftNode> leader =
+                    nodes.stream().filter(node -> node.status().isLeader()).findFirst();
+            return leader.isPresent() && scrape(leader.get());
+        });
+    }
+
+    /** Returns false if the node loses its leadership meanwhile. */
+    private boolean scrape(RaftNode leader) throws Exception {
         try (ServerMetrics metrics = ServerMetrics.of(leader)) {
             leader.propose(Commands.set("key", Bytes.utf8("value"))).get();
             leader.snapshot().get();
             Eventually.holds("metrics of the followers and the snapshot", () -> {
                 text = metrics.scrape().body().toUtf8();
-                return text.contains("stage=\"network\"") && text.contains("raftkit_snapshots");
+                return !leader.status().isLeader()
+                        || (text.contains("stage=\"network\"") && text.contains("raftkit_snapshots"));
             });
+            return leader.status().isLeader();
         }
     }
 

@@ -108,6 +108,7 @@ public final class PlantedBugs {
         LongStream known = bugs.stream().map(PlantedBug::seed).flatMapToLong(OptionalLong::stream);
         LongStream.concat(LongStream.range(0, firstSeeds), known)
                 .distinct()
+                .parallel()
                 .forEach(seed -> assertThat(SeedSearch.run(unchanged, seed)).isEmpty());
     }
 }
