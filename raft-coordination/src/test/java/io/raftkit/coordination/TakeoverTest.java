@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TakeoverTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** A new leader begins to count anew, and looks for silent sessions once a second. */
-    private static final Duration LONGEST = TIMEOUT.plusSeconds(1).plus(Duration.ofSeconds(2));
+    /** The longest election timeout is 2 s, and a new leader begins to count anew. */
+    private static final Duration LONGEST = TIMEOUT.plusSeconds(2);
 
     private static final int FAILURES = 15;
     private static final int USES = 20;

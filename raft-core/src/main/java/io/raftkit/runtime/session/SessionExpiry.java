@@ -20,6 +20,10 @@ import java.util.function.Consumer;
 @NodeScope
 public final class SessionExpiry {
     private static final long CHECK_NANOS = 1_000_000_000;
+
+    /** A check comes earlier if a session is about to expire, but no earlier than this: each visits all sessions. */
+    private static final long MIN_CHECK_NANOS = CHECK_NANOS / 10;
+
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /**
@@ -45,6 +49,7 @@ public final class SessionExpiry {
     private final Map<Long, Heard> heard = new HashMap<>();
     private long measuredTerm;
     private long checkedAt;
+    private long untilCheck = CHECK_NANOS;
     private boolean isScheduled;
 
     @Inject
@@ -65,9 +70,12 @@ public final class SessionExpiry {
      * @param propose proposes a request
      */
     public void applied(Consumer<SessionRequest> propose) {
+        if (leadingTerm != measuredTerm) {
+            check(propose); // a new leader begins to count now, not at the next check
+        }
         if (!isScheduled && !state.sessions().all().isEmpty()) {
             isScheduled = true;
-            apply.schedule(CHECK_NANOS, lifecycle.guard(() -> {
+            apply.schedule(untilCheck, lifecycle.guard(() -> {
                 isScheduled = false;
                 check(propose);
                 applied(propose);
@@ -76,6 +84,7 @@ public final class SessionExpiry {
     }
 
     private void check(Consumer<SessionRequest> propose) {
+        untilCheck = CHECK_NANOS;
         long term = leadingTerm;
         if (term != measuredTerm) {
             measuredTerm = term;
@@ -93,7 +102,10 @@ public final class SessionExpiry {
         for (SessionTable.Session session : state.sessions().all()) {
             Heard last = before.get(session.id);
             long silentNanos = last != null && last.index() == session.lastIndex ? last.silentNanos() + step : 0;
-            if (silentNanos >= session.timeoutMillis * NANOS_PER_MILLI && silent.size() < MAX_AT_ONCE) {
+            long left = session.timeoutMillis * NANOS_PER_MILLI - silentNanos;
+            if (left > 0) {
+                untilCheck = Math.min(untilCheck, Math.max(left, MIN_CHECK_NANOS));
+            } else if (silent.size() < MAX_AT_ONCE) {
                 silent.add(new Silent(session.id, session.lastIndex));
             }
             heard.put(session.id, new Heard(session.lastIndex, silentNanos));

@@ -91,18 +91,32 @@ class SessionExpiryTest {
     void open() {
         LogEntry entry = LogEntry.of(new LogId(1, 1), EntryType.SESSION, 0, new SessionRequest.Open(5_000).encode());
         state.apply(entry, new Levels(Levels.SESSIONS, 0));
+        lead(1);
+    }
+
+    private void lead(long term) {
         Configuration members =
                 Configuration.bootstrap(List.of(Member.joining(Endpoint.parse("n1=n1"), Suffrage.VOTER)));
-        expiry.roleChanged(new NodeStatus(SELF, ServerRole.LEADER, 1, SELF, 1, 1, 1, 1, 0, members, 0));
+        expiry.roleChanged(new NodeStatus(SELF, ServerRole.LEADER, term, SELF, 1, 1, 1, 1, 0, members, 0));
         expiry.applied(proposed::add);
     }
 
     @Test
     void aSilentSessionEndsAfterItsTimeout() {
-        time.pass(Duration.ofSeconds(5));
+        time.pass(Duration.ofMillis(4_999));
         assertThat(proposed).isEmpty();
-        time.pass(Duration.ofSeconds(1));
+        time.pass(Duration.ofMillis(1));
         assertThat(proposed).containsExactly(new Expire(1, List.of(new Silent(1, 1))));
+    }
+
+    @Test
+    void aLeaderThatIsElectedBetweenTwoChecksCountsFromItsElection() {
+        time.pass(Duration.ofMillis(2_300));
+        lead(2);
+        time.pass(Duration.ofMillis(4_999));
+        assertThat(proposed).isEmpty();
+        time.pass(Duration.ofMillis(1));
+        assertThat(proposed).containsExactly(new Expire(2, List.of(new Silent(1, 1))));
     }
 
     /** A leader that is cut off hears nothing from clients, and later forwards its request to the next one. */
@@ -118,7 +132,7 @@ class SessionExpiryTest {
     /** What the client has sent meanwhile is still on its way. */
     @Test
     void theTimeInWhichTheLeaderWasStoppedDoesNotCount() {
-        time.pass(Duration.ofSeconds(2));
+        time.pass(Duration.ofSeconds(1));
         loop.stoppedNanos = Duration.ofMinutes(1).toNanos();
         time.pass(Duration.ofSeconds(2));
         assertThat(proposed).isEmpty();
