@@ -24,9 +24,8 @@ import picocli.CommandLine.Option;
         },
         footer = {"", "Exit codes: 0 if the copy is complete, 1 if not, 2 on wrong usage."})
 final class ExportCommand implements Callable<Integer> {
-    private static final String ON_REQUEST =
-            String.format("%nThis server keeps its state on disk, and takes snapshots only on request: for the present"
-                    + " state, POST /snapshot and export again.");
+    private static final String LATER_WRITES =
+            String.format("%nLater writes are not in the file. To include them, run 'snapshot take' and export again.");
 
     @Option(
             names = "--data",
@@ -51,11 +50,11 @@ final class ExportCommand implements Callable<Integer> {
         if (Files.exists(file)) {
             throw new IOException(file + " exists: name a new file");
         }
+        Path log = data.resolve("log");
         Optional<Path> newest = SnapshotArchive.newest(directory);
         if (newest.isPresent()) {
-            return copy(newest.get(), Files.isDirectory(data.resolve("state")) ? ON_REQUEST : "");
+            return copy(newest.get(), Files.isDirectory(log) ? LATER_WRITES : "");
         }
-        Path log = data.resolve("log");
         if (!Files.isDirectory(log)) {
             throw new IOException("there is no complete snapshot in " + directory + ", and no log in " + data);
         }

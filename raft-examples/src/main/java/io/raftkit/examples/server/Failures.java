@@ -31,7 +31,7 @@ final class Failures {
             return HttpResponse.problem(HttpResponse.FAILED, "unexpected failure: " + cause);
         }
         if (known.retry() == Retry.NEVER) {
-            return HttpResponse.problem(HttpResponse.FAILED, String.valueOf(known.getMessage()));
+            return HttpResponse.problem(HttpResponse.FAILED, ErrorText.of(known));
         }
         HttpResponse response = HttpResponse.problem(HttpResponse.UNAVAILABLE, explanation(known));
         return known.retry() == Retry.SAFE

@@ -59,10 +59,12 @@ final class Health {
         if (!node.isReady()) {
             return completedFuture(unavailable(node.reason()));
         }
+        String cause = node.reason().isEmpty() ? "" : "; " + node.reason();
         return read.get()
                 .thenApply(value -> HttpResponse.text("serving\n"))
-                .completeOnTimeout(unavailable("this node has not caught up"), READ_LIMIT_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(failure -> unavailable("this node cannot read: " + failure.getMessage()));
+                .completeOnTimeout(
+                        unavailable("this node has not caught up" + cause), READ_LIMIT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(failure -> unavailable("this node cannot read: " + failure.getMessage() + cause));
     }
 
     private static HttpResponse unavailable(String why) {

@@ -64,6 +64,14 @@ class HealthTest {
     }
 
     @Test
+    void aNodeThatCannotReadNamesItsFullDisk() {
+        NodeHealth full = new NodeHealth(true, true, Duration.ZERO, "n1 has no disk space");
+        read = CompletableFuture.failedFuture(new IllegalStateException("no"));
+        HttpResponse answer = Health.answer("/health/serving", full, () -> read).join();
+        assertThat(answer.body().toUtf8()).isEqualTo("this node cannot read: no; n1 has no disk space\n");
+    }
+
+    @Test
     void anUnknownProbeIsNotFound() {
         assertThat(answer("lively", READY)).isEqualTo(404);
     }

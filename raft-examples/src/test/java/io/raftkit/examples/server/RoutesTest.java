@@ -19,6 +19,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -186,6 +187,7 @@ class RoutesTest {
                 Arguments.of(new NodeStoppedException("closed"), 503, "ask another node", true),
                 Arguments.of(new OutcomeUnknownException("late"), 503, "may or may not take effect", false),
                 Arguments.of(new UndecidedException("late", Bytes.EMPTY), 503, "may or may not take effect", false),
+                Arguments.of(new StorageException("no snapshot", new IOException("no space")), 500, "no space", false),
                 Arguments.of(new StorageException("disk on fire"), 500, "disk on fire", false));
     }
 

@@ -102,6 +102,15 @@ class SnapshotCommandTest {
     }
 
     @Test
+    void exportSaysThatTheLogAfterTheSnapshotIsNotIncluded() throws IOException {
+        Path data = serverWithSnapshots();
+        Files.createDirectory(data.resolve("log"));
+        String file = directory.resolve("backup.raft").toString();
+        assertThat(run("export", "--data", data.toString(), "--file", file)).isZero();
+        assertThat(printed.toString()).contains("Later writes are not in the file");
+    }
+
+    @Test
     void scriptsGetJson() throws IOException {
         String file = directory.resolve("a \"backup\"").toString();
         assertThat(run("export", "--data", serverWithSnapshots().toString(), "--file", file, "--json"))
