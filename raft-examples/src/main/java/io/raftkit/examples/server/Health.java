@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.raftkit.model.NodeHealth;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -64,7 +65,12 @@ final class Health {
                 .thenApply(value -> HttpResponse.text("serving\n"))
                 .completeOnTimeout(
                         unavailable("this node has not caught up" + cause), READ_LIMIT_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(failure -> unavailable("this node cannot read: " + failure.getMessage() + cause));
+                .exceptionally(failure -> unavailable("this node cannot read: " + message(failure) + cause));
+    }
+
+    private static String message(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return ErrorText.of(failure instanceof CompletionException && cause != null ? cause : failure);
     }
 
     private static HttpResponse unavailable(String why) {
