@@ -186,13 +186,7 @@ public final class MapDbState implements AutoCloseable {
             throw new IOException("this is not the state of a " + MapDbState.class.getSimpleName());
         }
         closeCollections();
-        pages.clear();
-        byte[] page = new byte[PageStore.PAGE_BYTES];
-        PagedVolume volume = new PagedVolume(pages);
-        for (long number = in.readLong(); number >= 0; number = in.readLong()) {
-            in.readFully(page);
-            volume.putData(number * PageStore.PAGE_BYTES, page, 0, page.length);
-        }
+        pages.restore(in);
         reopen(true);
     }
 

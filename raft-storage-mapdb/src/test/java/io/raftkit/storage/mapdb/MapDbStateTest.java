@@ -194,4 +194,60 @@ class MapDbStateTest {
             assertThatThrownBy(this::open).hasMessageContaining("is already open in this process");
         }
     }
+
+    /** No command need ever read that page, but no follower could receive the state. */
+    @Test
+    void damageThatASnapshotFindsFailsTheNextCommit() throws IOException {
+        try (MapDbState state = open()) {
+            fill(state, 0, 10, "a");
+            files.flip(directory.resolve("pages"), 800);
+
+            try (Capture capture = state.capture()) {
+                assertThatThrownBy(() -> capture.writeTo(OutputStream.nullOutputStream()))
+                        .hasMessageContaining("page 0 in /state/pages");
+            }
+
+            assertThatThrownBy(() -> state.commit(Bytes.EMPTY)).hasMessageContaining("page 0 in /state/pages");
+        }
+    }
+
+    /** Otherwise a log on the same disk would wait for all of it. Each page goes to the journal and to its place. */
+    @Test
+    void aLargeCommitIsSyncedInSteps() throws IOException {
+        try (MapDbState state = MapDbState.open(directory)) {
+            IntStream.range(0, 8).forEach(i -> numbered(state).put(i, "x".repeat(1 << 20)));
+            long before = files.syncs();
+
+            state.commit(Bytes.EMPTY).finish();
+
+            assertThat(files.syncs() - before).isGreaterThanOrEqualTo(16);
+        }
+    }
+
+    /** Most pages of a restored state are no longer on the heap when its first commit is tried again. */
+    @Test
+    void aRestoredStateIsWholeOrAbsentWhicheverSyncFails() throws IOException {
+        String text = "x".repeat(1000);
+        for (long sync = 0; sync == files.failedSyncs(); sync++) {
+            try (MapDbState state = open()) {
+                state.clear();
+                files.failSyncAfter(sync);
+                IntStream.range(0, 300).forEach(i -> numbered(state).put(i, text));
+                try {
+                    state.commit(Bytes.utf8("restored")).finish();
+                } catch (IOException e) {
+                    state.commit(Bytes.utf8("restored")).finish();
+                }
+            } catch (StorageException e) {
+                assertThat(e).hasMessageContaining("cannot be written");
+            }
+            files.failSyncAfter(Long.MAX_VALUE / 2);
+            files.crashKeepingNothing();
+
+            try (MapDbState state = open()) {
+                assertThat(List.copyOf(numbered(state).values()))
+                        .hasSize(state.position().equals(Bytes.EMPTY) ? 0 : 300);
+            }
+        }
+    }
 }

@@ -15,10 +15,14 @@ import java.nio.file.StandardOpenOption;
  * all threads. Reads have a channel of their own, which is opened again.
  */
 final class DataFile implements Closeable {
+    /** A sync of the log, or a read of a page, waits for all that the disk was given before. */
+    static final int MOST_UNSYNCED_BYTES = 1 << 20;
+
     final Path path;
     private final FileChannel writer;
     private FileChannel reader;
     private boolean isClosed;
+    private long unsyncedBytes;
 
     DataFile(Path path) throws IOException {
         this.path = path;
@@ -66,7 +70,12 @@ final class DataFile implements Closeable {
         }
     }
 
+    /** Writes all of {@code source}. Syncs earlier writes first if they have reached {@link #MOST_UNSYNCED_BYTES}. */
     void write(long to, ByteBuffer source) throws IOException {
+        if (unsyncedBytes >= MOST_UNSYNCED_BYTES) {
+            sync();
+        }
+        unsyncedBytes += source.remaining();
         boolean isInterrupted = Thread.interrupted();
         try {
             long at = to;
@@ -82,6 +91,7 @@ final class DataFile implements Closeable {
         boolean isInterrupted = Thread.interrupted();
         try {
             writer.force(false);
+            unsyncedBytes = 0;
         } finally {
             restore(isInterrupted);
         }

@@ -143,7 +143,7 @@ public final class FrozenPages implements PageSource, Closeable {
         }
         Chunk chunk = replaced(number);
         if (chunk == null) {
-            return file.read(number);
+            return file.readForSnapshot(number);
         }
         byte[] data = new byte[PageFile.PAGE_BYTES];
         Objects.requireNonNull(copied).read((chunk.places[slot(number)] - 1L) * data.length, ByteBuffer.wrap(data));
@@ -212,11 +212,14 @@ public final class FrozenPages implements PageSource, Closeable {
     }
 
     @Override
-    public synchronized void close() {
-        fail("it is closed");
-        onClose.accept(this);
-        DataFile temporary = copied;
-        copied = null;
+    public void close() {
+        DataFile temporary;
+        synchronized (this) { // not while deleting, which takes seconds for gigabytes: commits would wait
+            fail("it is closed");
+            onClose.accept(this);
+            temporary = copied;
+            copied = null;
+        }
         if (temporary != null) {
             try (temporary) {
                 Files.delete(temporary.path);

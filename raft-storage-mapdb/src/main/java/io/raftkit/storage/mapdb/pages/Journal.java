@@ -24,7 +24,7 @@ record Journal(int blocksBefore, int blocksAfter, Collection<Page> pages) {
     private static final int MAGIC = 0x524b_4a31; // RKJ1
     private static final int HEADER_BYTES = 16;
     private static final int ENTRY_BYTES = Long.BYTES + PageFile.PAGE_BYTES;
-    private static final int BUFFER_BYTES = 1 << 20;
+    private static final int BUFFER_BYTES = 1 << 17;
 
     /** Reads the commit in {@code file}; null if there is none, or a crash has interrupted its writing. */
     static @Nullable Journal read(DataFile file) throws IOException {

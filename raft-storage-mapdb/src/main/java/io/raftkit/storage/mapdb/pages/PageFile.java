@@ -36,6 +36,7 @@ final class PageFile implements Closeable {
     private volatile int[][] blocks = {};
 
     private int blocksOnDisk;
+    private volatile @Nullable StorageException damage;
 
     PageFile(Path directory) throws IOException {
         checksums = new DataFile(directory.resolve(CHECKSUMS));
@@ -147,6 +148,22 @@ final class PageFile implements Closeable {
         return data;
     }
 
+    /** Like {@link #read}, but remembers damage: every later snapshot would fail too, and no follower could catch up. */
+    byte[] readForSnapshot(long number) throws IOException {
+        try {
+            return read(number);
+        } catch (StorageException e) {
+            damage = e;
+            throw e;
+        }
+    }
+
+    /** What {@link #readForSnapshot} has found; null if nothing. */
+    @Nullable
+    StorageException damage() {
+        return damage;
+    }
+
     /** Reads a page that was written, without verifying it. */
     void readRaw(long number, byte[] target) throws IOException {
         try {
@@ -188,7 +205,7 @@ final class PageFile implements Closeable {
         return (int) Math.max(blocks.length, (end + PER_BLOCK - 1) / PER_BLOCK);
     }
 
-    /** Replaces the old pages after {@link #reserve}, without a sync. */
+    /** Replaces the old pages after {@link #reserve}. They need not be durable yet. */
     void write(Collection<Page> changed) throws IOException {
         int count = blocksWith(changed);
         int[][] grown = Arrays.copyOf(blocks, count);
@@ -203,6 +220,11 @@ final class PageFile implements Closeable {
             grown[(int) (page.number / PER_BLOCK)][(int) (page.number % PER_BLOCK)] =
                     checksum(page.number, ByteBuffer.wrap(page.data), PAGE_BYTES);
         }
+    }
+
+    /** Makes the written pages durable, without their checksums. */
+    void syncPages() throws IOException {
+        pages.sync();
     }
 
     /** Writes the checksums of {@code changed} pages, and makes all that was written durable. */

@@ -5,6 +5,7 @@ import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.PrivateFiles;
 import java.io.Closeable;
+import java.io.DataInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -158,6 +159,26 @@ public final class PageStore implements PageSource, Closeable {
         changed = new ArrayList<>();
     }
 
+    /**
+     * Like {@link #clear}, and then reads pages, each after its number, up to a negative number. They bypass the cache,
+     * where they would only prolong garbage collections.
+     */
+    public synchronized void restore(DataInput source) throws IOException {
+        clear();
+        byte[][] buffers = new byte[DataFile.MOST_UNSYNCED_BYTES / PAGE_BYTES][PAGE_BYTES];
+        List<Page> pages = new ArrayList<>();
+        for (long number = source.readLong(); number >= 0; number = source.readLong()) {
+            Page page = new Page(number, buffers[pages.size()]);
+            source.readFully(page.data);
+            pages.add(page);
+            if (pages.size() == buffers.length) {
+                writeIncomplete(pages);
+                pages.clear();
+            }
+        }
+        writeIncomplete(pages);
+    }
+
     /** Whether there is no commit. */
     public boolean isEmpty() {
         return file.end() == 0;
@@ -202,21 +223,22 @@ public final class PageStore implements PageSource, Closeable {
     /** Limits the changed pages on the heap. */
     private void makeSpace() {
         if (isIncomplete && committing == null) {
-            writeIncomplete();
+            writeIncomplete(changed);
+            changed.forEach(this::isWritten);
+            changed.clear();
         } else {
             awaitSpace();
         }
     }
 
-    private void writeIncomplete() {
+    private void writeIncomplete(List<Page> pages) {
         try {
-            file.reserve(changed);
-            file.write(changed);
+            file.reserve(pages);
+            file.write(pages);
+            file.syncPages(); // a later sync that fails could lose them, and they cannot be written again
         } catch (IOException e) {
             throw fail(new StorageException("the state in " + directory + " cannot be written: " + e.getMessage(), e));
         }
-        changed.forEach(this::isWritten);
-        changed.clear();
     }
 
     /** Waits while the disk is slower than the changes. */
@@ -324,7 +346,7 @@ public final class PageStore implements PageSource, Closeable {
     }
 
     private synchronized void requireIntact() {
-        StorageException cause = failure;
+        StorageException cause = failure == null ? file.damage() : failure;
         if (cause != null) {
             throw new StorageException(
                     "the state in " + directory + " has failed before: " + cause.getMessage(), cause);
