@@ -202,6 +202,9 @@ public final class RaftNodeBuilder {
         RandomGenerator source = random == null ? new SplittableRandom(new SecureRandom().nextLong()) : random;
         NodeSettings settings = new NodeSettings(group, self, members, joinAs, config, source, isNonBlocking, levels);
         StateMachine machine = required(stateMachine, "stateMachine");
+        if (isNonBlocking && machine instanceof DurableStateMachine) {
+            throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");
+        }
         NodePorts ports = new NodePorts(
                 machine,
                 required(log, "log"),

@@ -19,10 +19,10 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.EventFeed;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.SessionExpiry;
+import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.spi.NodeObserver.Stage;
-import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -36,6 +36,14 @@ import org.jspecify.annotations.Nullable;
 /** Applies committed entries to the state machine, in order and once each, on the apply loop. */
 @NodeScope
 final class Applier {
+    /**
+     * A batch ends early after this time. Otherwise a slow state machine would delay queries, collect changes without a
+     * commit, and count as blocked.
+     */
+    private static final long BATCH_NANOS = 20_000_000;
+
+    private static final int ENTRIES_BETWEEN_CHECKS = 64;
+
     private final NodeLoops loops;
     private final NodeSettings settings;
     private final NodeLog log;
@@ -43,7 +51,7 @@ final class Applier {
     private final ReplicatedState state;
     private final SessionExpiry sessionExpiry;
     private final EventFeed events;
-    private final SnapshotStore snapshots;
+    private final SnapshotReader snapshots;
     private final PendingProposals proposals;
     private final PendingReads reads;
     private final SnapshotTaker snapshotTaker;
@@ -79,7 +87,7 @@ final class Applier {
             ReplicatedState state,
             SessionExpiry sessionExpiry,
             EventFeed events,
-            SnapshotStore snapshots,
+            SnapshotReader snapshots,
             PendingProposals proposals,
             PendingReads reads,
             SnapshotTaker snapshotTaker,
@@ -141,12 +149,12 @@ final class Applier {
             restoreLatest();
             return;
         }
-        List<LogEntry> entries = log.read(lastApplied, target, settings.config().maxBatchBytes());
-        if (entries.isEmpty()) {
+        List<LogEntry> batch = log.read(lastApplied, target, settings.config().maxBatchBytes());
+        if (batch.isEmpty()) {
             restoreCompacted();
             return;
         }
-        applyAll(entries);
+        List<LogEntry> entries = batch.subList(0, applyWithinTime(batch));
         if (since != 0) {
             long nanos = loops.apply().nanoTime() - since;
             lifecycle.measured(each -> each.passed(Stage.APPLY, settings.self(), nanos));
@@ -162,6 +170,18 @@ final class Applier {
         if (lastApplied < commitIndex) {
             schedule();
         }
+    }
+
+    /** Applies entries from the beginning of a batch, and returns their number. */
+    private int applyWithinTime(List<LogEntry> batch) {
+        long begun = loops.apply().nanoTime();
+        int count = 0;
+        do {
+            int end = Math.min(batch.size(), count + ENTRIES_BETWEEN_CHECKS);
+            applyAll(batch.subList(count, end));
+            count = end;
+        } while (count < batch.size() && lifecycle.isRunning() && loops.apply().nanoTime() - begun < BATCH_NANOS);
+        return count;
     }
 
     private void applyAll(List<LogEntry> entries) {

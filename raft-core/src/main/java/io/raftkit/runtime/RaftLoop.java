@@ -42,6 +42,7 @@ final class RaftLoop implements Effect.Visitor {
     private final PendingReads reads;
     private final PendingChanges changes;
     private final Applier applier;
+    private final ApplyLag lag;
     private final JoinRequests joins;
     private final SessionExpiry sessionExpiry;
     private final Gauges gauges;
@@ -70,6 +71,7 @@ final class RaftLoop implements Effect.Visitor {
             PendingReads reads,
             PendingChanges changes,
             Applier applier,
+            ApplyLag lag,
             JoinRequests joins,
             SessionExpiry sessionExpiry,
             Gauges gauges,
@@ -86,6 +88,7 @@ final class RaftLoop implements Effect.Visitor {
         this.reads = reads;
         this.changes = changes;
         this.applier = applier;
+        this.lag = lag;
         this.joins = joins;
         this.sessionExpiry = sessionExpiry;
         this.gauges = gauges;
@@ -103,6 +106,9 @@ final class RaftLoop implements Effect.Visitor {
 
     private void drain() {
         for (Input input : inbox.take()) {
+            if (isDeclinedTransfer(input)) {
+                continue;
+            }
             step(input);
             if (input instanceof Input.Tick) {
                 gauges.measure(core, raft.nanoTime());
@@ -114,7 +120,19 @@ final class RaftLoop implements Effect.Visitor {
         applier.logIsDurableTo(core.durableIndex());
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
         status = core.status(applier.lastApplied());
+        long now = raft.nanoTime();
+        lag.update(status, now);
+        if (lag.beginsHandOver(now)) {
+            lifecycle.leaderIsBehind(status);
+        }
         setTimer();
+    }
+
+    /** The leader continues after an election timeout, as if its message was lost. */
+    private boolean isDeclinedTransfer(Input input) {
+        return lag.isBehind()
+                && input instanceof Input.Receive received
+                && received.message() instanceof Message.TimeoutNow;
     }
 
     private void step(Input input) {
@@ -127,6 +145,7 @@ final class RaftLoop implements Effect.Visitor {
     private void acknowledged(Input.Receive received) {
         if (received.message() instanceof Message.AppendEntriesResponse response && response.success()) {
             replicator.acknowledged(received.from(), response.match().index(), response.diskMicros());
+            snapshotSender.acknowledged(received.from(), response.match().index());
         } else if (received.message() instanceof Message.InstallSnapshotResponse response) {
             snapshotSender.onResponse(received.from(), response);
         }
@@ -230,8 +249,14 @@ final class RaftLoop implements Effect.Visitor {
 
     @Override
     public void sendSnapshot(Effect.SendSnapshot effect) {
+        long silence = core.followers().stream()
+                .filter(follower -> follower.id().equals(effect.to()))
+                .mapToLong(RaftCore.Replica::silentNanos)
+                .findAny()
+                .orElse(Long.MAX_VALUE);
         // After a recovery, the core's log begins later than that in the store.
-        snapshotSender.offer(effect, () -> Math.max(log.firstIndex(), status.firstIndex()), applier::takeSnapshot);
+        snapshotSender.offer(
+                effect, silence, () -> Math.max(log.firstIndex(), status.firstIndex()), applier::takeSnapshot);
     }
 
     @Override

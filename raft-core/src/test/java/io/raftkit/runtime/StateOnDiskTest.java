@@ -32,6 +32,8 @@ class StateOnDiskTest {
     private final Map<String, Disk> disks = new TreeMap<>();
     private final Map<String, MemorySnapshotStore> snapshots = new TreeMap<>();
 
+    private RaftConfig config = RaftConfig.builder().trailingBytes(0).build();
+
     /** What survives a restart. */
     private static final class Disk {
         private Bytes position = Bytes.EMPTY;
@@ -39,6 +41,8 @@ class StateOnDiskTest {
         private boolean isFull;
         private boolean isBroken;
         private long reportedSize;
+        private int captures;
+        private Runnable beforeRestore = () -> {};
 
         /** How much may change before a commit is due. */
         private int changesPerCommit = Integer.MAX_VALUE;
@@ -98,11 +102,13 @@ class StateOnDiskTest {
 
         @Override
         public Capture capture() {
+            disk.captures++;
             return Bytes.utf8(text)::writeTo;
         }
 
         @Override
         public void restore(InputStream source) throws IOException {
+            disk.beforeRestore.run();
             text = Bytes.wrap(source.readAllBytes()).toUtf8();
         }
     }
@@ -122,7 +128,7 @@ class StateOnDiskTest {
                 id,
                 builder -> builder.members(
                                 Stream.of(members).map(VirtualCluster::endpoint).toList())
-                        .config(RaftConfig.builder().trailingBytes(0).build())
+                        .config(config)
                         .snapshots(snapshots.computeIfAbsent(id, any -> new MemorySnapshotStore()))
                         .stateMachine(machine));
     }
@@ -315,5 +321,72 @@ class StateOnDiskTest {
         var taken = cluster.get(cluster.node("n1").snapshot());
         assertThat(taken.index()).isEqualTo(cluster.node("n1").status().lastApplied());
         assertThat(disk("n1").text).isEqualTo("ab");
+    }
+
+    /** Starts to send a state to n3, which takes 10 s. */
+    private void beginSlowTransfer() {
+        config = config.toBuilder()
+                .snapshotChunkBytes(4096)
+                .snapshotSendBytesPerSecond(10_000)
+                .build();
+        startAll();
+        cluster.stop("n3");
+        propose("a".repeat(100_000), "b");
+        cluster.pass(UNTIL_COMMITTED);
+        start("n3", "n1", "n2", "n3");
+        cluster.pass(Duration.ofSeconds(3));
+        assertThat(disk(cluster.leaderId()).captures).isEqualTo(1);
+    }
+
+    private void proposeFor(Duration time) {
+        for (int second = 0; second < time.toSeconds(); second++) {
+            propose("c");
+            cluster.pass(Duration.ofSeconds(1));
+        }
+    }
+
+    @Test
+    void theLogIsKeptForAnInterruptedReceiverUntilItHasCaughtUp() {
+        beginSlowTransfer();
+
+        cluster.cut("n3", Duration.ofSeconds(40));
+        proposeFor(Duration.ofSeconds(80));
+
+        assertThat(text("n3")).hasSize(100_081);
+        assertThat(disk(cluster.leaderId()).captures).isEqualTo(1);
+        assertThat(cluster.leader().status().firstIndex()).isGreaterThan(70);
+    }
+
+    @Test
+    void theLogIsNotKeptForAReceiverThatNeverReturns() {
+        beginSlowTransfer();
+
+        cluster.stop("n3");
+        proposeFor(Duration.ofMinutes(6));
+
+        assertThat(cluster.leader().status().firstIndex()).isGreaterThan(350);
+        assertThat(disk(cluster.leaderId()).captures).isEqualTo(1);
+    }
+
+    @Test
+    void closingANodeEndsARestore() {
+        beginSlowTransfer();
+        RaftNode receiver = cluster.node("n3");
+        disk("n3").beforeRestore = receiver::close;
+
+        cluster.await(() -> !receiver.health().isLive());
+
+        assertThat(disk("n3").text).isEmpty();
+        assertThat(receiver.failure()).isEmpty();
+    }
+
+    @Test
+    void aStateOnDiskCannotRunOnTheRaftLoop() {
+        assertThatThrownBy(() -> cluster.start(
+                        "n1",
+                        builder -> builder.members("n1=memory:n1")
+                                .stateMachine(new Text(disk("n1")))
+                                .nonBlocking()))
+                .hasMessageContaining("leave out nonBlocking()");
     }
 }

@@ -54,6 +54,9 @@ public final class SnapshotSender {
     /** After so many election timeouts without a request, the stream that is open for a requester is closed. */
     private static final int IDLE_TIMEOUTS = 10;
 
+    /** After a snapshot has failed, for example on a full disk, the next one waits so many times as long as it took. */
+    private static final int PAUSE_AFTER_FAILURE = 4;
+
     private static final long NEVER = Long.MIN_VALUE;
 
     /** The latest offer to each follower, and the bytes it has confirmed since. */
@@ -64,6 +67,7 @@ public final class SnapshotSender {
     /** By requester; the one served last is at the end. */
     private final Map<NodeId, Transfer> transfers = new LinkedHashMap<>();
 
+    private final LogForReceivers neededLog = new LogForReceivers();
     private final SnapshotStore store;
     private final EventLoop bulk;
     private final NodeSettings settings;
@@ -73,10 +77,9 @@ public final class SnapshotSender {
     private final long electionTimeout;
     private volatile long lastActivity = NEVER;
 
-    /** The latest request for a snapshot because the store has none to offer, and when that was. */
-    private @Nullable CompletableFuture<Snapshot> requested;
+    /** When a snapshot may be requested again because the store has none to offer; never while one is taken. */
+    private volatile long nextRequest = Long.MIN_VALUE;
 
-    private long requestedAt = NEVER;
     private boolean isSendScheduled;
     private boolean isIdleCheckScheduled;
 
@@ -95,11 +98,16 @@ public final class SnapshotSender {
      * Offers the latest snapshot to a follower, or repeats the offer. If the log does not continue from there, because
      * newer snapshots are damaged or a recovery has begun a new cluster, a new snapshot is taken first.
      *
+     * @param silentNanos the time since the follower's last message. For one that is down, no snapshot is taken: a
+     *     state on disk would be written again each time the log has passed the last snapshot
      * @param firstIndex the first entry in the leader's log at the time of the offer
      * @param take takes a snapshot that contains the entry with the given index
      */
     public void offer(
-            Effect.SendSnapshot effect, LongSupplier firstIndex, LongFunction<CompletableFuture<Snapshot>> take) {
+            Effect.SendSnapshot effect,
+            long silentNanos,
+            LongSupplier firstIndex,
+            LongFunction<CompletableFuture<Snapshot>> take) {
         onBulkLoop(() -> {
             long first = firstIndex.getAsLong(); // before latest(): the log is compacted only after a newer snapshot
             Optional<Snapshot> latest;
@@ -109,20 +117,25 @@ public final class SnapshotSender {
                 LOG.warn("{} cannot read the snapshot to offer to {}, and will try again", settings, effect.to(), e);
                 return;
             }
-            latest.filter(snapshot -> snapshot.index() >= first - 1)
-                    .ifPresentOrElse(snapshot -> offer(effect, snapshot, first), () -> request(first - 1, take));
+            if (latest.isPresent() && latest.get().index() >= first - 1) {
+                offer(effect, latest.get(), first);
+            } else if (silentNanos < electionTimeout) {
+                request(first - 1, take);
+            }
         });
     }
 
     /** Requests a snapshot, one at a time. If that fails, a later offer tries again. */
     private void request(long index, LongFunction<CompletableFuture<Snapshot>> take) {
         long now = bulk.nanoTime();
-        boolean isWaiting =
-                requested != null && (!requested.isDone() || now - requestedAt < ACTIVE_TIMEOUTS * electionTimeout);
-        if (!isWaiting) {
+        if (now >= nextRequest) {
             LOG.info("{} takes a snapshot for a new member: none in its store reaches entry {}", settings, index);
-            requestedAt = now;
-            requested = take.apply(index);
+            nextRequest = Long.MAX_VALUE;
+            var unused = take.apply(index).whenComplete((taken, failure) -> {
+                long ended = bulk.nanoTime();
+                long pause = failure == null ? 0 : PAUSE_AFTER_FAILURE * (ended - now);
+                nextRequest = Math.max(now + ACTIVE_TIMEOUTS * electionTimeout, ended + pause);
+            });
         }
     }
 
@@ -134,7 +147,7 @@ public final class SnapshotSender {
                     snapshot.lastIncluded(),
                     effect.to(),
                     snapshot.sizeBytes());
-            recordActivity();
+            recordProgress(effect.to());
         }
         peers.send(effect.to(), new Message.InstallSnapshot(effect.term(), snapshot, firstIndex));
     }
@@ -147,9 +160,29 @@ public final class SnapshotSender {
                 confirmedBytes.remove(from);
             } else if (!Long.valueOf(response.receivedBytes())
                     .equals(confirmedBytes.put(from, response.receivedBytes()))) {
-                recordActivity();
+                recordProgress(from);
             }
         });
+    }
+
+    private void recordProgress(NodeId follower) {
+        recordActivity();
+        Snapshot snapshot = offered.get(follower);
+        if (snapshot != null) {
+            neededLog.receives(follower, snapshot.index(), bulk.nanoTime());
+        }
+    }
+
+    /** Notes that a follower has the log up to {@code index}. From any thread. */
+    public void acknowledged(NodeId follower, long index) {
+        if (neededLog.isKeptFor(follower)) {
+            neededLog.acknowledged(follower, index, bulk.nanoTime());
+        }
+    }
+
+    /** See {@link LogForReceivers#keepAfter}. From any thread. */
+    long keepLogAfter(long keptAnywayAfter) {
+        return neededLog.keepAfter(keptAnywayAfter, bulk.nanoTime());
     }
 
     /** Forgets all offers because this node no longer leads the term. */
@@ -157,6 +190,7 @@ public final class SnapshotSender {
         onBulkLoop(() -> {
             offered.clear();
             confirmedBytes.clear();
+            neededLog.clear();
         });
     }
 

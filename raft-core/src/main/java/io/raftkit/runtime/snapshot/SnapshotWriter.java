@@ -16,7 +16,6 @@ import jakarta.inject.Inject;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
 import java.util.Objects;
 
 /** Writes a captured state to the snapshot store, at the configured rate. Runs on the snapshot loop. */
@@ -24,9 +23,6 @@ import java.util.Objects;
 final class SnapshotWriter {
     private static final int PIECE_BYTES = 1 << 16;
     private static final int BYTES_BETWEEN_REPORTS = 1 << 20;
-
-    /** A pause is cut into parts, so that a node that stops waits for a slow snapshot no longer than 50 ms. */
-    private static final long MAX_PAUSE_NANOS = 50_000_000;
 
     private final SnapshotStore store;
     private final EventLoops loops;
@@ -64,7 +60,8 @@ final class SnapshotWriter {
 
     /** Keeps to the configured rate, reports progress, and fails once the node stops. */
     private final class LimitedOutput extends OutputStream {
-        private final RateLimiter limiter = new RateLimiter(settings.config().snapshotWriteBytesPerSecond());
+        private final Throttle throttle =
+                new Throttle(settings.config().snapshotWriteBytesPerSecond(), loops, loop, lifecycle);
         private final Throughput throughput = new Throughput(0, loop.nanoTime());
         private final OutputStream target;
         private final SnapshotMetadata metadata;
@@ -89,28 +86,14 @@ final class SnapshotWriter {
             int end = from + length;
             for (int at = from; at < end; at += PIECE_BYTES) {
                 int count = Math.min(PIECE_BYTES, end - at);
-                awaitTurn();
+                throttle.acquire(count);
                 target.write(source, at, count);
                 count(count);
             }
         }
 
-        /** Pauses to limit the rate. In virtual time a task cannot pause, and the rate is not limited. */
-        private void awaitTurn() {
-            long delay = limiter.delay(loop.nanoTime());
-            while (delay > 0
-                    && lifecycle.isRunning()
-                    && loops.pause(Duration.ofNanos(Math.min(delay, MAX_PAUSE_NANOS)))) {
-                delay = limiter.delay(loop.nanoTime());
-            }
-            if (!lifecycle.isRunning()) {
-                throw new NodeStoppedException(settings + " stops: the snapshot being written is discarded");
-            }
-        }
-
         private void count(int bytes) {
             long now = loop.nanoTime();
-            limiter.add(bytes, now);
             written += bytes;
             if (written - reported >= BYTES_BETWEEN_REPORTS) {
                 reported = written;

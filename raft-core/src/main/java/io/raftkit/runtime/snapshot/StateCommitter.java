@@ -302,7 +302,7 @@ public final class StateCommitter {
 
     /** The log keeps the entries after this index, for followers that lag and for receivers of a snapshot. */
     private long keepAfter() {
-        long forFollowers = trailing.beginsAfter();
+        long forFollowers = sender.keepLogAfter(trailing.beginsAfter());
         return isSnapshotNeeded() ? Math.min(forFollowers, snapshotIndex) : forFollowers;
     }
 }

@@ -1,0 +1,70 @@
+package io.raftkit.runtime;
+
+import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import jakarta.inject.Inject;
+
+/**
+ * Notices that the state machine is far behind the log, because it restores a snapshot or applies a backlog. Raft lets
+ * such a node lead, but it could answer no client for minutes. Used on the raft loop.
+ *
+ * <p>Entries that a node commits as leader do not count: if they come faster than it can apply them, another leader
+ * would do no better.
+ */
+@NodeScope
+final class ApplyLag {
+    /** A node is behind if a committed entry has waited for so many election timeouts. */
+    private static final int MAX_LAG_TIMEOUTS = 2;
+
+    /** A leader accepts no commands while it tries to hand over, and all others may be behind as well. */
+    private static final int RETRY_TIMEOUTS = 10;
+
+    private final long electionTimeout;
+
+    /** A committed entry, and since when it has waited at least. */
+    private long awaitedIndex;
+
+    private long awaitedSince;
+    private boolean isBehind;
+    private boolean isLeader;
+    private long nextHandOver = Long.MIN_VALUE;
+
+    @Inject
+    ApplyLag(NodeSettings settings) {
+        this.electionTimeout = settings.config().electionTimeout().toNanos();
+    }
+
+    /** Notes the status after a step. */
+    void update(NodeStatus status, long now) {
+        boolean isLate = now - awaitedSince > MAX_LAG_TIMEOUTS * electionTimeout;
+        if (status.lastApplied() < awaitedIndex) {
+            isBehind |= isLate;
+        } else if (isLeader) {
+            isBehind = false;
+        } else {
+            isBehind &= isLate && status.lastApplied() < status.commitIndex();
+            awaitedIndex = status.commitIndex();
+            awaitedSince = now;
+        }
+        if (status.isLeader() && !isLeader) {
+            awaitedIndex = status.commitIndex();
+            nextHandOver = now + electionTimeout / 2; // until the followers have answered
+        }
+        isLeader = status.isLeader();
+    }
+
+    /** Whether this node should decline a transfer of leadership. It still campaigns: it may have the only full log. */
+    boolean isBehind() {
+        return isBehind;
+    }
+
+    /** Whether this node leads, and should try to hand over now. Counts that as an attempt. */
+    boolean beginsHandOver(long now) {
+        boolean isDue = isLeader && isBehind && now >= nextHandOver;
+        if (isDue) {
+            nextHandOver = now + RETRY_TIMEOUTS * electionTimeout;
+        }
+        return isDue;
+    }
+}

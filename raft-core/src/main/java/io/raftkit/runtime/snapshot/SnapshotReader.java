@@ -1,0 +1,59 @@
+package io.raftkit.runtime.snapshot;
+
+import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.EventLoops;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine;
+import jakarta.inject.Inject;
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+
+/**
+ * Reads snapshots for the state machine to restore, on the apply loop. A state on disk gets them at the rate for writing
+ * snapshots: it writes as much, and the log on the same disk takes part in commits meanwhile.
+ */
+@NodeScope
+public final class SnapshotReader {
+    private final SnapshotStore store;
+    private final Throttle throttle;
+
+    @Inject
+    SnapshotReader(
+            SnapshotStore store,
+            StateMachine machine,
+            EventLoops loops,
+            NodeLoops nodeLoops,
+            NodeSettings settings,
+            Lifecycle lifecycle) {
+        long rate = machine instanceof DurableStateMachine
+                ? settings.config().snapshotWriteBytesPerSecond()
+                : Long.MAX_VALUE;
+        this.store = store;
+        this.throttle = new Throttle(rate, loops, nodeLoops.apply(), lifecycle);
+    }
+
+    /** See {@link SnapshotStore#latest}. */
+    public Optional<Snapshot> latest() throws IOException {
+        return store.latest();
+    }
+
+    /** The stream fails once the node stops, so that closing the node does not wait until a large state is restored. */
+    public InputStream open(Snapshot snapshot) throws IOException {
+        return new BufferedInputStream(new FilterInputStream(store.open(snapshot)) {
+            @Override
+            public int read(byte[] target, int from, int length) throws IOException {
+                int count = in.read(target, from, length);
+                throttle.acquire(Math.max(0, count));
+                return count;
+            }
+        });
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftkit.runtime.snapshot;
+
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.EventLoops;
+import java.time.Duration;
+
+/** Pauses a long task so that it keeps to a rate. In virtual time a task cannot pause, and the rate is not limited. */
+final class Throttle {
+    /** A pause is cut into parts, so that a node that stops waits for the task no longer than 50 ms. */
+    private static final long MAX_PAUSE_NANOS = 50_000_000;
+
+    /** The task may be this far ahead of its rate, which makes up for pauses that last longer than requested. */
+    private static final long LEAD_NANOS = 5_000_000;
+
+    private final RateLimiter limiter;
+    private final EventLoops loops;
+    private final EventLoop loop;
+    private final Lifecycle lifecycle;
+
+    Throttle(long bytesPerSecond, EventLoops loops, EventLoop loop, Lifecycle lifecycle) {
+        this.limiter = new RateLimiter(bytesPerSecond);
+        this.loops = loops;
+        this.loop = loop;
+        this.lifecycle = lifecycle;
+    }
+
+    /**
+     * Waits until the earlier bytes have had their time, and counts further ones.
+     *
+     * @throws io.raftkit.error.NodeStoppedException if the node stops
+     */
+    void acquire(long bytes) {
+        long delay = limiter.delay(loop.nanoTime() + LEAD_NANOS);
+        while (delay > 0 && lifecycle.isRunning() && loops.pause(Duration.ofNanos(Math.min(delay, MAX_PAUSE_NANOS)))) {
+            delay = limiter.delay(loop.nanoTime() + LEAD_NANOS);
+        }
+        if (!lifecycle.isRunning()) {
+            throw lifecycle.stopped();
+        }
+        limiter.add(bytes, loop.nanoTime());
+    }
+}
