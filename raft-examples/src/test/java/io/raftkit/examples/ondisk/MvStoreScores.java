@@ -38,6 +38,9 @@ final class MvStoreScores implements DurableStateMachine, AutoCloseable {
         store = open(names.apply(file));
         scores = store.openMap("scores");
         node = store.openMap("node");
+        if (node.isEmpty()) {
+            scores.clear(); // a crash has interrupted restore()
+        }
     }
 
     /** MVStore does not open a file whose creation was interrupted, and does not sync the directory. */
@@ -54,8 +57,13 @@ final class MvStoreScores implements DurableStateMachine, AutoCloseable {
         }
     }
 
+    /** Without both settings, MVStore commits by itself, and saves commands with an older position. */
     private static MVStore open(String name) {
-        return new MVStore.Builder().fileName(name).autoCommitDisabled().open();
+        return new MVStore.Builder()
+                .fileName(name)
+                .autoCommitDisabled()
+                .autoCommitBufferSize(0)
+                .open();
     }
 
     @Override
@@ -120,9 +128,14 @@ final class MvStoreScores implements DurableStateMachine, AutoCloseable {
     @Override
     public void restore(InputStream source) throws IOException {
         DataInputStream in = new DataInputStream(source);
+        node.clear();
         scores.clear();
         for (long left = in.readLong(); left > 0; left--) {
             scores.put(in.readUTF(), in.readLong());
+            if (isCommitDue()) { // the state may be larger than the heap
+                store.commit();
+                store.sync();
+            }
         }
     }
 
