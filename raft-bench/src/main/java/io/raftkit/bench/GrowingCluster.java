@@ -73,6 +73,16 @@ final class GrowingCluster implements AutoCloseable {
         return cluster;
     }
 
+    /** Creates the same {@link PairsOnDisk} for each initial member of a cluster that will use {@code directory}. */
+    static void createStates(Path directory, long pairs, int valueBytes) throws IOException {
+        Path first = directory.resolve("n1/state");
+        PairsOnDisk.create(first, pairs, valueBytes);
+        for (int number = 2; number <= SIZE; number++) {
+            System.out.println("copying them for n" + number);
+            PairsOnDisk.copy(first, directory.resolve("n" + number + "/state"));
+        }
+    }
+
     private static Endpoint endpoint(int number, int port) {
         return new Endpoint(
                 NodeId.of("n" + number), InetAddress.getLoopbackAddress().getHostAddress() + ":" + port);
@@ -130,6 +140,18 @@ final class GrowingCluster implements AutoCloseable {
 
     private static boolean isLeader(RaftNode node) {
         return node.status().isLeader();
+    }
+
+    /** Proposes a command until that succeeds. It may be applied more than once. */
+    void proposeUntilCommitted(Bytes command) throws InterruptedException {
+        while (true) {
+            try {
+                leader().propose(command).join();
+                return;
+            } catch (CompletionException e) { // the leader has changed
+                TimeUnit.MILLISECONDS.sleep(20);
+            }
+        }
     }
 
     /** Adds a node with an empty log. */

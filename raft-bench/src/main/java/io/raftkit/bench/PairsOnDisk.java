@@ -6,78 +6,98 @@ import io.raftkit.storage.mapdb.MapDbStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.SplittableRandom;
-import java.util.zip.CRC32C;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ThreadLocalRandom;
 import org.mapdb.BTreeMap;
+import org.mapdb.DB;
 import org.mapdb.Serializer;
 
-/** The commands of {@link PagesStateMachine}, for a state on disk: each page is a number of pairs. */
-final class PairsOnDisk extends MapDbStateMachine {
-    private static final int VALUE_BYTES = 1 << 10;
-    private static final int PAIRS_PER_PAGE = PagesStateMachine.PAGE_BYTES / VALUE_BYTES;
-
+/** A sorted map on disk whose keys are the numbers from 0 on. A command is a key and a value, a query is a key. */
+class PairsOnDisk extends MapDbStateMachine {
     private BTreeMap<Long, byte[]> pairs;
-
-    /** Number of pairs: their keys are the numbers from 0 on. */
-    private long count;
 
     PairsOnDisk(Path directory) {
         super(MapDbState.open(directory));
-        pairs = pairs();
+        pairs = pairs(state()).createOrOpen();
     }
 
-    private BTreeMap<Long, byte[]> pairs() {
-        BTreeMap<Long, byte[]> opened = state().db()
-                .treeMap("pairs", Serializer.LONG, Serializer.BYTE_ARRAY)
-                .valuesOutsideNodesEnable()
-                .createOrOpen();
-        count = opened.isEmpty() ? 0 : opened.lastKey() + 1;
-        return opened;
+    private static DB.TreeMapMaker<Long, byte[]> pairs(MapDbState state) {
+        return state.db()
+                .treeMap("pairs", Serializer.LONG_DELTA, Serializer.BYTE_ARRAY)
+                .valuesOutsideNodesEnable();
+    }
+
+    /** Creates a state with random values. This is much faster than a command for each pair. */
+    static void create(Path directory, long count, int valueBytes) throws IOException {
+        try (MapDbState state = MapDbState.open(directory)) {
+            state.clear(); // the changes until the next commit may exceed the heap
+            DB.TreeMapSink<Long, byte[]> sink = pairs(state).createFromSink();
+            for (long key = 0; key < count; key++) {
+                sink.put(key, randomBytes(valueBytes));
+            }
+            sink.create();
+            state.commit(Bytes.EMPTY).finish();
+            System.out.printf("created %d pairs, %d MiB%n", count, state.sizeBytes() >> 20);
+        }
+    }
+
+    /** Copies a closed state, and syncs it, so that the disk is idle afterwards. */
+    static void copy(Path source, Path target) throws IOException {
+        Files.createDirectories(target);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(source)) {
+            for (Path file : files) {
+                Path copy = Files.copy(file, target.resolve(file.getFileName()));
+                try (FileChannel channel = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+                    channel.force(true);
+                }
+            }
+        }
+    }
+
+    /** The command that gives a key a random value. */
+    static Bytes put(long key, int valueBytes) {
+        return Bytes.wrap(ByteBuffer.wrap(randomBytes(Long.BYTES + valueBytes))
+                .putLong(key)
+                .array());
+    }
+
+    /** The query for the value of a key. */
+    static Bytes get(long key) {
+        return put(key, 0);
+    }
+
+    /** The value in a command. */
+    static byte[] value(Bytes command) {
+        byte[] value = new byte[command.length() - Long.BYTES];
+        command.asByteBuffer().slice().get(Long.BYTES, value);
+        return value;
+    }
+
+    private static byte[] randomBytes(int length) {
+        byte[] bytes = new byte[length];
+        ThreadLocalRandom.current().nextBytes(bytes);
+        return bytes;
     }
 
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
-        if (command.length() > 2 * Long.BYTES) {
-            return Bytes.EMPTY;
-        }
-        ByteBuffer arguments = command.asByteBuffer();
-        long number = arguments.getLong();
-        if (arguments.hasRemaining()) {
-            SplittableRandom random = new SplittableRandom(number);
-            for (long left = arguments.getLong() * PAIRS_PER_PAGE; left > 0; left--) {
-                pairs.put(count++, value(random.nextLong()));
-            }
-        } else if (count > 0) {
-            pairs.put(Long.remainderUnsigned(number * 0x9E3779B97F4A7C15L, count), value(number));
-        }
+        pairs.put(command.longAt(0), value(command));
         return Bytes.EMPTY;
     }
 
-    private static byte[] value(long seed) {
-        byte[] value = new byte[VALUE_BYTES];
-        new SplittableRandom(seed).nextBytes(value);
-        return value;
-    }
-
-    /** Hides the size, so that the node keeps only a short log: a new node then needs a snapshot. */
-    @Override
-    public long sizeBytes() {
-        return 0;
-    }
-
-    /** Returns a checksum of all pairs. */
     @Override
     public Bytes query(Bytes query) {
-        CRC32C crc = new CRC32C();
-        pairs.values().forEach(crc::update);
-        return Bytes.wrap(
-                ByteBuffer.allocate(Long.BYTES).putLong(crc.getValue()).array());
+        byte[] value = pairs.get(query.longAt(0));
+        return value == null ? Bytes.EMPTY : Bytes.wrap(value);
     }
 
     @Override
     public void restore(InputStream source) throws IOException {
         super.restore(source);
-        pairs = pairs();
+        pairs = pairs(state()).createOrOpen();
     }
 }

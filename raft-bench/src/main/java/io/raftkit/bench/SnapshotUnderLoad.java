@@ -1,22 +1,15 @@
 package io.raftkit.bench;
 
 import io.raftkit.RaftNode;
-import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Snapshot;
-import io.raftkit.spi.StateMachine;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Random;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 
 /**
  * Measures snapshots of a large state on three nodes with durable logs and TCP on the loopback address:
@@ -29,12 +22,11 @@ import java.util.function.Function;
  *       receiver restarts, or the leader changes.
  * </ol>
  *
- * <p>Arguments: size of the state in MiB, rate limit in MiB/s, {@code memory} (outside the heap) or {@code disk} for
- * the state, and parent directory of the data. With {@code disk}, only the first measurement runs:
+ * <p>Arguments: size of the state in MiB, rate limit in MiB/s, and parent directory of the data:
  *
  * <pre>
  *   java -Xmx1g -XX:MaxDirectMemorySize=12g -cp raft-bench/target/raft-bench.jar io.raftkit.bench.SnapshotUnderLoad \
- *       2048 12 memory target/bench-data
+ *       2048 12 target/bench-data
  * </pre>
  */
 public final class SnapshotUnderLoad {
@@ -45,7 +37,7 @@ public final class SnapshotUnderLoad {
     private static final long SECONDS_BEFORE = 20;
     private static final long TIMEOUT_SECONDS = 300;
 
-    /** Few enough to be applied in a fraction of an election timeout, also on disk. */
+    /** Few enough to be applied in a fraction of an election timeout. */
     private static final long PAGES_PER_COMMAND = 8;
 
     /** Size of the commands after those that create the state, see {@link #fill}. */
@@ -73,17 +65,13 @@ public final class SnapshotUnderLoad {
     public static void main(String[] arguments) throws Exception {
         long mib = arguments.length > 0 ? Long.parseLong(arguments[0]) : 256;
         long rate = arguments.length > 1 ? Long.parseLong(arguments[1]) : 64;
-        boolean isOnDisk = arguments.length > 2 && arguments[2].equals("disk");
-        String parent = arguments.length > 3 ? arguments[3] : ScratchDirectory.PARENT;
-        Function<Path, StateMachine> machines = isOnDisk ? PairsOnDisk::new : directory -> new PagesStateMachine();
+        String parent = arguments.length > 2 ? arguments[2] : ScratchDirectory.PARENT;
         try (ScratchDirectory scratch = ScratchDirectory.in(parent);
-                GrowingCluster cluster = GrowingCluster.ofThree(scratch.path(), settings(rate << 20), machines)) {
+                GrowingCluster cluster = GrowingCluster.ofThree(
+                        scratch.path(), settings(rate << 20), directory -> new PagesStateMachine())) {
             SnapshotUnderLoad run = new SnapshotUnderLoad(cluster, scratch.path(), mib << 20);
             run.fill();
             run.measureLoad();
-            if (isOnDisk) {
-                return;
-            }
             cluster.removeJoiner();
             cluster.snapshotOnEachMember();
             cluster.restartWith(settings(Long.MAX_VALUE));
@@ -114,23 +102,10 @@ public final class SnapshotUnderLoad {
     private void fill() throws InterruptedException {
         long pages = stateBytes / PagesStateMachine.PAGE_BYTES;
         for (long done = 0; done < pages; done += PAGES_PER_COMMAND) {
-            propose(PagesStateMachine.fill(done, Math.min(PAGES_PER_COMMAND, pages - done)));
+            cluster.proposeUntilCommitted(PagesStateMachine.fill(done, Math.min(PAGES_PER_COMMAND, pages - done)));
         }
         for (long done = 0; done < PADDING_BYTES; done += PADDING_COMMAND_BYTES) {
-            propose(PagesStateMachine.padding(PADDING_COMMAND_BYTES));
-        }
-    }
-
-    /** Proposes a command until that succeeds: it does no harm if it is applied twice. */
-    private void propose(Bytes command) throws InterruptedException {
-        boolean isDone = false;
-        while (!isDone) {
-            try {
-                cluster.leader().propose(command).join();
-                isDone = true;
-            } catch (CompletionException e) { // the leader has changed
-                TimeUnit.MILLISECONDS.sleep(20);
-            }
+            cluster.proposeUntilCommitted(PagesStateMachine.padding(PADDING_COMMAND_BYTES));
         }
     }
 
@@ -143,15 +118,15 @@ public final class SnapshotUnderLoad {
     private void measureLoad() throws InterruptedException {
         try (WritingClients clients = WritingClients.start(cluster, CLIENTS)) {
             TimeUnit.SECONDS.sleep(SECONDS_BEFORE / 2);
-            long heapBefore = usedHeap();
+            long heapBefore = Heap.liveBytes();
             clients.restart();
             TimeUnit.SECONDS.sleep(SECONDS_BEFORE);
             double rateBefore = clients.perSecond();
             double p99Before = clients.p99Millis();
             print("commits before the snapshot", rateBefore, "per second");
             print("commit p99 before the snapshot", p99Before, "ms");
-            double indexPerCommit = (usedHeap() - heapBefore) / (double) clients.commits();
-            heapBefore = usedHeap();
+            double indexPerCommit = (Heap.liveBytes() - heapBefore) / (double) clients.commits();
+            heapBefore = Heap.liveBytes();
 
             clients.restart();
             long begun = System.nanoTime();
@@ -169,7 +144,7 @@ public final class SnapshotUnderLoad {
             print("commits relative to before", rate / rateBefore, "");
             print("commit p99 during the snapshot", p99, "ms");
             print("commit p99 relative to before", p99 / p99Before, "");
-            double growth = usedHeap() - heapBefore;
+            double growth = Heap.liveBytes() - heapBefore;
             double index = indexPerCommit * clients.commits() * (SIZE + 1) / SIZE;
             print("heap growth, after garbage collection", growth / MIB, "MiB");
             print("heap growth without the index of the log", (growth - index) / MIB, "MiB");
@@ -202,20 +177,10 @@ public final class SnapshotUnderLoad {
         return (System.nanoTime() - since) / NANOS;
     }
 
-    /** Collects garbage, and returns the size of the remaining objects. */
-    private static long usedHeap() {
-        System.gc();
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP)
-                .map(MemoryPoolMXBean::getCollectionUsage)
-                .mapToLong(usage -> usage == null ? 0 : usage.getUsed())
-                .sum();
-    }
-
     private void measureInterruptedTransfer() throws InterruptedException {
         Snapshot taken = cluster.snapshotOnEachMember();
         cluster.resetTraffic();
-        long heapBefore = usedHeap();
+        long heapBefore = Heap.liveBytes();
         Random random = new Random(7);
         cluster.join();
         for (int i = 1; i <= INTERRUPTIONS; i++) {
@@ -230,7 +195,7 @@ public final class SnapshotUnderLoad {
                 cluster.restartJoiner();
             }
         }
-        print("heap growth during the interrupted transfer", (usedHeap() - heapBefore) / MIB, "MiB");
+        print("heap growth during the interrupted transfer", (Heap.liveBytes() - heapBefore) / MIB, "MiB");
         await(() -> cluster.joiner().status().lastApplied() >= taken.index());
         print("bytes sent relative to the size of the snapshot", cluster.sentBytes() / (double) taken.sizeBytes(), "");
         System.out.println(

@@ -7,46 +7,38 @@ import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.storage.mapdb.MapDbLogStore;
-import io.raftkit.storage.mapdb.MapDbState;
-import io.raftkit.storage.mapdb.MapDbStateMachine;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import org.mapdb.BTreeMap;
-import org.mapdb.DB;
-import org.mapdb.Serializer;
 
 /**
  * Measures the start of a node with its state on disk, in a new process. The first run fills a directory with pairs and
  * commands, and ends as if it was killed. Each later run starts the node there and prints the time until a local read:
  *
  * <pre>
- *   java -Xmx1g -cp raft-bench/target/raft-bench.jar io.raftkit.bench.StartOnDisk target/start 10000000 2000000
+ *   java -Xmx300m -cp raft-bench/target/raft-bench.jar io.raftkit.bench.StartOnDisk target/start 10000000 12000000
  * </pre>
  */
 public final class StartOnDisk {
     private static final int VALUE_BYTES = 100;
-    private static final int COMMAND_BYTES = 1000;
-    private static final int CHANGED_PAIRS = 50_000;
-    private static final int OUTSTANDING = 256;
+    private static final int OUTSTANDING = 1024;
+    private static final int COMMANDS_BETWEEN_REPORTS = 2_000_000;
     private static final double NANOS = 1e9;
 
     private StartOnDisk() {}
 
-    /** Arguments: the directory, the number of pairs, and that of commands, of 1000 bytes each. */
+    /** Arguments: the directory, the number of pairs, and that of commands, all of which the log keeps. */
     public static void main(String[] arguments) throws Exception {
         Path directory = Path.of(arguments[0]);
         if (Files.exists(directory)) {
             long begun = System.nanoTime();
             RaftNode node = start(directory, new CountDownLatch(1));
-            Bytes value = node.query(key(0), Consistency.LOCAL).join();
+            Bytes value = node.query(PairsOnDisk.get(0), Consistency.LOCAL).join();
             System.out.printf(
                     Locale.ROOT,
                     "%.2f s until a local read (%d bytes), with entries %d to %d in the log%n",
@@ -55,8 +47,9 @@ public final class StartOnDisk {
                     node.status().firstIndex(),
                     node.status().lastIndex());
         } else {
-            writePairs(directory.resolve("state"), Long.parseLong(arguments[1]));
-            propose(directory, Long.parseLong(arguments[2]));
+            long pairs = Long.parseLong(arguments[1]);
+            PairsOnDisk.create(directory.resolve("state"), pairs, VALUE_BYTES);
+            propose(directory, pairs, Long.parseLong(arguments[2]));
         }
         Runtime.getRuntime().halt(0);
     }
@@ -66,7 +59,8 @@ public final class StartOnDisk {
         return RaftNode.builder()
                 .id(self)
                 .members("n1=n1")
-                .stateMachine(new Pairs(directory.resolve("state")))
+                .stateMachine(new PairsOnDisk(directory.resolve("state")))
+                .config(RaftConfig.builder().trailingBytes(Long.MAX_VALUE).build())
                 .log(MapDbLogStore.open(directory.resolve("log")))
                 .snapshots(new MemorySnapshotStore())
                 .transport(new MemoryNetwork().transport(self))
@@ -82,62 +76,19 @@ public final class StartOnDisk {
                 .start();
     }
 
-    private static Bytes key(long number) {
-        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
-    }
-
-    private static void writePairs(Path directory, long count) throws IOException {
-        try (MapDbState state = MapDbState.open(directory)) {
-            state.clear(); // the changes until the next commit may exceed the heap
-            DB.TreeMapSink<Long, byte[]> sink = state.db()
-                    .treeMap("pairs", Serializer.LONG, Serializer.BYTE_ARRAY)
-                    .createFromSink();
-            for (long i = 0; i < count; i++) {
-                sink.put(i, new byte[VALUE_BYTES]);
-            }
-            sink.create();
-            state.commit(Bytes.EMPTY).finish();
-        }
-    }
-
-    private static void propose(Path directory, long commands) throws InterruptedException {
+    private static void propose(Path directory, long pairs, long commands) throws InterruptedException {
         CountDownLatch leads = new CountDownLatch(1);
         RaftNode node = start(directory, leads);
         leads.await();
         Semaphore room = new Semaphore(OUTSTANDING);
-        for (long i = 0; i < commands; i++) {
+        for (long i = 1; i <= commands; i++) {
             room.acquire();
-            ByteBuffer command = ByteBuffer.allocate(COMMAND_BYTES).putLong(0, i % CHANGED_PAIRS);
-            var unused = node.propose(Bytes.wrap(command.array())).whenComplete((result, problem) -> room.release());
+            var unused = node.propose(PairsOnDisk.put(i % pairs, VALUE_BYTES))
+                    .whenComplete((result, problem) -> room.release());
+            if (i % COMMANDS_BETWEEN_REPORTS == 0) {
+                System.out.printf("%d commands, %d MiB of heap%n", i, Heap.liveBytes() >> 20);
+            }
         }
         room.acquire(OUTSTANDING);
-    }
-
-    /** A command begins with the key of the pair that it changes. */
-    private static final class Pairs extends MapDbStateMachine {
-        private BTreeMap<Long, byte[]> pairs;
-
-        Pairs(Path directory) {
-            super(MapDbState.open(directory));
-            pairs = state().map("pairs", Serializer.LONG, Serializer.BYTE_ARRAY);
-        }
-
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            pairs.put(command.longAt(0), command.slice(0, VALUE_BYTES).toByteArray());
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            byte[] value = pairs.get(query.longAt(0));
-            return value == null ? Bytes.EMPTY : Bytes.wrap(value);
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            super.restore(source);
-            pairs = state().map("pairs", Serializer.LONG, Serializer.BYTE_ARRAY);
-        }
     }
 }

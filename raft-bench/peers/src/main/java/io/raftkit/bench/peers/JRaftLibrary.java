@@ -1,6 +1,7 @@
 package io.raftkit.bench.peers;
 
 import com.alipay.sofa.jraft.RaftGroupService;
+import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
@@ -39,6 +40,27 @@ public class JRaftLibrary implements RaftLibrary {
         }
     }
 
+    /** SOFAJRaft with the state in RocksDB. For writes only. */
+    public static final class WithRocksDb extends JRaftLibrary {
+        /** Creates the library with settings for throughput. */
+        public WithRocksDb() {}
+
+        @Override
+        public String name() {
+            return "jraft-rocksdb";
+        }
+
+        @Override
+        public Set<ReadLevel> reads() {
+            return Set.of();
+        }
+
+        @Override
+        StateMachine stateMachine(MemberConfig config, KeyValueMap map) {
+            return new JRaftRocksDbStateMachine(config.directory().resolve("state"));
+        }
+    }
+
     @Override
     public String name() {
         return tuned ? "jraft" : "jraft-defaults";
@@ -74,12 +96,16 @@ public class JRaftLibrary implements RaftLibrary {
         options.setInitialConf(new Configuration(config.ports().stream()
                 .map(port -> new PeerId(config.host(), port))
                 .toList()));
-        options.setFsm(new JRaftStateMachine(map));
+        options.setFsm(stateMachine(config, map));
         options.setLogUri(config.directory().resolve("log").toString());
         options.setRaftMetaUri(config.directory().resolve("meta").toString());
         options.setRaftOptions(raftOptions(config.reads()));
         RaftGroupService service = new RaftGroupService(GROUP, new PeerId(config.host(), config.port()), options);
         return new JRaftMember(service, service.start(), map);
+    }
+
+    StateMachine stateMachine(MemberConfig config, KeyValueMap map) {
+        return new JRaftStateMachine(map);
     }
 
     private RaftOptions raftOptions(ReadLevel reads) {
