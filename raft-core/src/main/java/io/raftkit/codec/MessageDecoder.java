@@ -118,6 +118,7 @@ final class MessageDecoder {
                 WireValues.address(message.getAddress()),
                 new Levels(message.getFeatures(), message.getApplication()),
                 message.getWantsSessions(),
+                message.getBehind(),
                 WireValues.notNegative("disk_micros", message.getDiskMicros()));
     }
 

@@ -96,6 +96,7 @@ final class MessageEncoder implements Message.Visitor<MessageBody> {
                         .setFeatures(message.levels().features())
                         .setApplication(message.levels().application())
                         .setWantsSessions(message.wantsSessions())
+                        .setBehind(message.isBehind())
                         .setDiskMicros(message.diskMicros())
                         .build());
     }

@@ -246,6 +246,7 @@ final class Follower extends Role {
                 server.unrecordedAddress(),
                 server.unusedLevels(),
                 server.wantsSessions(),
+                server.isBehind,
                 0);
     }
 

@@ -100,6 +100,12 @@ final class Followers {
         return server.now() - lastContact(id) < server.electionTimeout();
     }
 
+    /** Whether the follower's state machine is far behind its log. */
+    boolean isBehind(NodeId id) {
+        Progress follower = progress.get(id);
+        return follower != null && follower.isBehind;
+    }
+
     /** The last round of heartbeats that the follower has answered; for the leader itself, the latest round. */
     long round(NodeId id) {
         Progress follower = progress.get(id);
@@ -191,6 +197,7 @@ final class Followers {
         follower.heard(response.round(), server.now());
         if (response.success()) {
             follower.understands(response.levels());
+            follower.isBehind = response.isBehind();
             matched(follower, response.match());
         } else if (follower.isCurrentRefusal(response.previousIndex())) {
             // Leader and follower both skip a whole term at a time: each conflicting term costs one probe (§5.3, end).

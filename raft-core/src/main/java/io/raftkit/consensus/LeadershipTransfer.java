@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hands leadership over to another voter (diss. 3.10): on request, to a member with a higher priority, or because this
- * leader's disk does not respond.
+ * leader's disk does not respond or its state machine is far behind its log.
  *
  * <p>During a transfer, the leader accepts no commands. It brings the target's log up to date and then sends it
  * TimeoutNow. If the target does not take over within an election timeout, the leader continues as before.
@@ -74,6 +74,11 @@ final class LeadershipTransfer {
             server.outbox.add(new Effect.Done(requested.request(), server.configurationIndex()));
         } else if (!server.configuration().isVoter(target)) {
             fail(requested.request(), Effect.Failure.INVALID, target + " is not a voter");
+        } else if (requested.target() != null && followers.isBehind(target)) {
+            fail(
+                    requested.request(),
+                    Effect.Failure.UNREACHABLE,
+                    target + " still restores a snapshot or applies old entries: try again when it has caught up");
         } else {
             begin(target, requested.request());
         }
@@ -84,22 +89,24 @@ final class LeadershipTransfer {
         progressed();
     }
 
-    /** The best reachable voter: one with all entries before others, then by priority, then by matchIndex. */
+    /** The best reachable voter: one that is not behind, then with all entries, then by priority and matchIndex. */
     private Optional<NodeId> best() {
         return server.quorum().voters().stream()
                 .filter(id -> !id.equals(server.self) && followers.isAlive(id))
-                .max(Comparator.<NodeId, Boolean>comparing(this::isUpToDate)
+                .max(Comparator.<NodeId, Boolean>comparing(id -> !followers.isBehind(id))
+                        .thenComparing(this::isUpToDate)
                         .thenComparingInt(this::priority)
                         .thenComparingLong(followers::matchIndex));
     }
 
     /**
-     * A reachable voter with a higher priority than this leader. It may lack uncommitted entries: under load, every
-     * follower lacks some.
+     * A reachable voter with a higher priority than this leader, or with any if this leader is behind. It may lack
+     * uncommitted entries: under load, every follower lacks some.
      */
     private Optional<NodeId> preferred() {
         return server.quorum().voters().stream()
-                .filter(id -> priority(id) > priority(server.self))
+                .filter(id -> !id.equals(server.self) && !followers.isBehind(id))
+                .filter(id -> server.isBehind || priority(id) > priority(server.self))
                 .filter(id -> followers.isAlive(id) && followers.matchIndex(id) >= server.commitIndex())
                 .max(Comparator.comparingInt(this::priority));
     }
@@ -152,7 +159,7 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Begins a transfer if this leader's disk does not respond or another member has a higher priority. Called with
+     * Begins a transfer if this leader's disk does not respond or another member is preferred. Called with
      * every heartbeat.
      *
      * @return whether this server must step down

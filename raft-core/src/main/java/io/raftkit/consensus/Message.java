@@ -122,6 +122,7 @@ public sealed interface Message {
      * @param address the follower's address if the configuration in its log names another; else empty
      * @param levels what the follower understands, if that is more than its cluster uses; else none
      * @param wantsSessions whether a client of the follower needs sessions, which the cluster does not use yet
+     * @param isBehind whether the follower's state machine is far behind its log, so that it should not lead
      * @param diskMicros how long the response has waited for the follower's disk, in microseconds, for metrics
      */
     record AppendEntriesResponse(
@@ -134,24 +135,45 @@ public sealed interface Message {
             String address,
             Levels levels,
             boolean wantsSessions,
+            boolean isBehind,
             long diskMicros)
             implements Counted {
         /** The response of a follower whose address has not changed. */
         public AppendEntriesResponse(
                 long term, long round, boolean success, LogId match, long previousIndex, Incarnation sender) {
-            this(term, round, success, match, previousIndex, sender, "", Levels.NONE, false, 0);
+            this(term, round, success, match, previousIndex, sender, "", Levels.NONE, false, false, 0);
         }
 
         /** This response in another round. */
         AppendEntriesResponse inRound(long other) {
             return new AppendEntriesResponse(
-                    term, other, success, match, previousIndex, sender, address, levels, wantsSessions, diskMicros);
+                    term,
+                    other,
+                    success,
+                    match,
+                    previousIndex,
+                    sender,
+                    address,
+                    levels,
+                    wantsSessions,
+                    isBehind,
+                    diskMicros);
         }
 
         /** This response after it has waited for the disk. */
         AppendEntriesResponse afterDisk(long micros) {
             return new AppendEntriesResponse(
-                    term, round, success, match, previousIndex, sender, address, levels, wantsSessions, micros);
+                    term,
+                    round,
+                    success,
+                    match,
+                    previousIndex,
+                    sender,
+                    address,
+                    levels,
+                    wantsSessions,
+                    isBehind,
+                    micros);
         }
 
         @Override

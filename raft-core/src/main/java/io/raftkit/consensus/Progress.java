@@ -44,6 +44,9 @@ final class Progress {
     /** What the follower has last said that it understands. It may have restarted with an older version. */
     private Levels levels = Levels.NONE;
 
+    /** Whether the follower has last said that its state machine is far behind its log. */
+    boolean isBehind;
+
     /** The round since which a refusal of an entry up to {@code doubtedIndex} proves that the follower lost it. */
     private long doubtedSince = Long.MAX_VALUE;
 

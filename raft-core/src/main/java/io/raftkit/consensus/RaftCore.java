@@ -279,6 +279,11 @@ public final class RaftCore {
         return server.durableIndex();
     }
 
+    /** Sets whether the state machine is far behind the log. Another server should lead then, if one is not. */
+    public void setBehind(boolean isBehind) {
+        server.isBehind = isBehind;
+    }
+
     /** The other members if this server leads; otherwise none. */
     public List<Replica> followers() {
         return role instanceof Leader leader ? leader.followers() : List.of();

@@ -43,6 +43,9 @@ final class Server {
 
     final Successors successors = new Successors();
 
+    /** Whether the state machine is far behind the log. Such a server still campaigns: no other may have its log. */
+    boolean isBehind;
+
     private final Configurations configurations = new Configurations();
     private Configurations.At inForce = NONE;
     private Quorum quorum = Quorum.of(NONE.configuration());

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The members with a higher priority to which this server has handed over, kept over its terms. A member that only the
+ * The preferred members to which this server has handed over, kept over its terms. A member that only the
  * leader can reach never wins the election that it is asked to start. If every new leader asked it at once, elections
  * would never end.
  */

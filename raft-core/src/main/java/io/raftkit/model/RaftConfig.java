@@ -26,7 +26,8 @@ import java.time.Duration;
  * @param snapshotChunkBytes size of the pieces in which snapshots are sent
  * @param snapshotWindowBytes maximum number of bytes of a snapshot that a follower has requested and not yet received
  * @param snapshotSendBytesPerSecond maximum rate at which this server sends snapshots, for all receivers together
- * @param snapshotWriteBytesPerSecond maximum rate at which this server writes snapshots of its own state
+ * @param snapshotWriteBytesPerSecond maximum rate at which this server writes snapshots of its own state, and
+ *     restores a state on disk
  * @param transferLogBytes while a snapshot is being transferred, no new one is taken until the log has grown by this
  *     size since the last one
  * @param forwardProposals whether a follower forwards proposals to the leader or refuses them

@@ -72,6 +72,9 @@ final class Applier {
     private long lastTerm;
     private long lastTimestamp;
 
+    /** The entries after the last applied one, if their batch has ended early. */
+    private List<LogEntry> restOfBatch = List.of();
+
     /** Whether the state machine is noted as used. */
     private boolean isMachineUsed;
 
@@ -149,12 +152,16 @@ final class Applier {
             restoreLatest();
             return;
         }
-        List<LogEntry> batch = log.read(lastApplied, target, settings.config().maxBatchBytes());
+        List<LogEntry> batch = restOfBatch;
+        if (batch.isEmpty()) {
+            batch = log.read(lastApplied, target, settings.config().maxBatchBytes());
+        }
         if (batch.isEmpty()) {
             restoreCompacted();
             return;
         }
         List<LogEntry> entries = batch.subList(0, applyWithinTime(batch));
+        restOfBatch = entries.size() == batch.size() ? List.of() : batch.subList(entries.size(), batch.size());
         if (since != 0) {
             long nanos = loops.apply().nanoTime() - since;
             lifecycle.measured(each -> each.passed(Stage.APPLY, settings.self(), nanos));
@@ -345,6 +352,7 @@ final class Applier {
         lastTerm = snapshot.lastIncluded().term();
         lastTimestamp = snapshot.metadata().timestamp();
         lastApplied = snapshot.index();
+        restOfBatch = List.of();
         proposals.skippedTo(lastApplied);
         reads.applied(lastApplied);
         events.restored(lastApplied);

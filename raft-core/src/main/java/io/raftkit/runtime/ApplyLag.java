@@ -17,9 +17,6 @@ final class ApplyLag {
     /** A node is behind if a committed entry has waited for so many election timeouts. */
     private static final int MAX_LAG_TIMEOUTS = 2;
 
-    /** A leader accepts no commands while it tries to hand over, and all others may be behind as well. */
-    private static final int RETRY_TIMEOUTS = 10;
-
     private final long electionTimeout;
 
     /** A committed entry, and since when it has waited at least. */
@@ -28,15 +25,14 @@ final class ApplyLag {
     private long awaitedSince;
     private boolean isBehind;
     private boolean isLeader;
-    private long nextHandOver = Long.MIN_VALUE;
 
     @Inject
     ApplyLag(NodeSettings settings) {
         this.electionTimeout = settings.config().electionTimeout().toNanos();
     }
 
-    /** Notes the status after a step. */
-    void update(NodeStatus status, long now) {
+    /** Notes the status after a step, and returns whether the state machine is far behind. */
+    boolean update(NodeStatus status, long now) {
         boolean isLate = now - awaitedSince > MAX_LAG_TIMEOUTS * electionTimeout;
         if (status.lastApplied() < awaitedIndex) {
             isBehind |= isLate;
@@ -49,22 +45,8 @@ final class ApplyLag {
         }
         if (status.isLeader() && !isLeader) {
             awaitedIndex = status.commitIndex();
-            nextHandOver = now + electionTimeout / 2; // until the followers have answered
         }
         isLeader = status.isLeader();
-    }
-
-    /** Whether this node should decline a transfer of leadership. It still campaigns: it may have the only full log. */
-    boolean isBehind() {
         return isBehind;
-    }
-
-    /** Whether this node leads, and should try to hand over now. Counts that as an attempt. */
-    boolean beginsHandOver(long now) {
-        boolean isDue = isLeader && isBehind && now >= nextHandOver;
-        if (isDue) {
-            nextHandOver = now + RETRY_TIMEOUTS * electionTimeout;
-        }
-        return isDue;
     }
 }

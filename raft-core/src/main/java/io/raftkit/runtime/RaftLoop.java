@@ -106,9 +106,6 @@ final class RaftLoop implements Effect.Visitor {
 
     private void drain() {
         for (Input input : inbox.take()) {
-            if (isDeclinedTransfer(input)) {
-                continue;
-            }
             step(input);
             if (input instanceof Input.Tick) {
                 gauges.measure(core, raft.nanoTime());
@@ -120,19 +117,8 @@ final class RaftLoop implements Effect.Visitor {
         applier.logIsDurableTo(core.durableIndex());
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
         status = core.status(applier.lastApplied());
-        long now = raft.nanoTime();
-        lag.update(status, now);
-        if (lag.beginsHandOver(now)) {
-            lifecycle.leaderIsBehind(status);
-        }
+        core.setBehind(lag.update(status, raft.nanoTime()));
         setTimer();
-    }
-
-    /** The leader continues after an election timeout, as if its message was lost. */
-    private boolean isDeclinedTransfer(Input input) {
-        return lag.isBehind()
-                && input instanceof Input.Receive received
-                && received.message() instanceof Message.TimeoutNow;
     }
 
     private void step(Input input) {

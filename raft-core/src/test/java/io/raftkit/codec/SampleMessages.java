@@ -149,10 +149,12 @@ final class SampleMessages {
                 new Message.IntroduceResponse(CONFIGURATION, 7, MAX),
                 new Message.Introduce(INCARNATION, ClusterId.NONE, 1, -1, CONFIGURATION.endpoints()),
                 new Message.AppendEntriesResponse(
-                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "moved:7000", Levels.NONE, false, 0),
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "moved:7000", Levels.NONE, false, false, 0),
                 new Message.AppendEntriesResponse(
-                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", new Levels(1, 7), true, 0),
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", new Levels(1, 7), true, false, 0),
                 new Message.AppendEntriesResponse(
-                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, 1500));
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, false, 1500),
+                new Message.AppendEntriesResponse(
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, true, 0));
     }
 }

@@ -131,6 +131,7 @@ final class Given {
                     response.address(),
                     response.levels(),
                     response.wantsSessions(),
+                    response.isBehind(),
                     response.diskMicros());
         }
         if (message instanceof Message.InstallSnapshotResponse response) {

@@ -23,7 +23,7 @@ class LevelsTest {
 
     private static Message understands(NodeId from, Levels levels, boolean wantsSessions) {
         return new Message.AppendEntriesResponse(
-                2, 0, true, at("2@2"), 2, incarnation(from.value()), "", levels, wantsSessions, 0);
+                2, 0, true, at("2@2"), 2, incarnation(from.value()), "", levels, wantsSessions, false, 0);
     }
 
     private static Levels inUse(TestCore server) {

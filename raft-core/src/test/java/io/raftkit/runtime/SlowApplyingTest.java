@@ -8,6 +8,9 @@ import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
 import java.time.Duration;
@@ -94,12 +97,12 @@ class SlowApplyingTest {
     }
 
     @Test
-    void declinesLeadershipUntilItHasCaughtUp() {
+    void getsNoLeadershipUntilItHasCaughtUp() {
         RaftNode leader = cluster.leader();
         RaftNode behind = cluster.node("n3");
 
         assertThatThrownBy(() -> cluster.get(leader.transferLeadership(behind.id())))
-                .hasMessageContaining("n3 did not take over");
+                .hasMessageContaining("n3 still restores a snapshot or applies old entries");
         assertThat(leader.status().isLeader()).isTrue();
 
         slow.resume();
@@ -108,6 +111,25 @@ class SlowApplyingTest {
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(20));
 
         assertThat(cluster.leaderId()).isEqualTo("n3");
+    }
+
+    @Test
+    void isPassedOverDespiteItsPriorityUntilItHasCaughtUp() {
+        NodeStatus status = cluster.leader().status();
+        Member preferred =
+                status.configuration().member(NodeId.of("n3")).orElseThrow().withPriority(100);
+        cluster.get(
+                cluster.leader().changeMembership(status.configuration().with(preferred), status.configurationIndex()));
+        cluster.pass(ELECTION_TIMEOUT.multipliedBy(5));
+        assertThat(cluster.leader().status().term()).isEqualTo(status.term());
+
+        String other = cluster.follower("n1", "n2");
+        cluster.get(cluster.leader().transferLeadership());
+        cluster.pass(VirtualCluster.HEARTBEAT);
+        assertThat(cluster.leaderId()).isEqualTo(other);
+
+        slow.resume();
+        cluster.await(() -> cluster.node("n3").status().isLeader());
     }
 
     @Test

@@ -313,12 +313,6 @@ public final class Lifecycle implements DiskListener {
         }
     }
 
-    /** Reports that this node was elected although its state machine is far behind, and hands over if it can. */
-    public void leaderIsBehind(NodeStatus status) {
-        LOG.info("{} tries to hand over: it has applied {} of {}", settings, status.lastApplied(), status.lastIndex());
-        var unused = transferLeadership.get();
-    }
-
     /** Reports that the listener has not returned for an election timeout. */
     public void listenerIsHeldUp(Throwable stack) {
         LOG.warn(

@@ -228,18 +228,26 @@ class MapDbStateTest {
     @Test
     void aRestoredStateIsWholeOrAbsentWhicheverSyncFails() throws IOException {
         String text = "x".repeat(1000);
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        try (MapDbState state = open()) {
+            IntStream.range(0, 300).forEach(i -> numbered(state).put(i, text));
+            state.commit(Bytes.utf8("captured")).finish();
+            try (Capture capture = state.capture()) {
+                capture.writeTo(snapshot);
+            }
+        }
+        assertThat(snapshot.size()).isGreaterThan(1 << 20);
         for (long sync = 0; sync == files.failedSyncs(); sync++) {
             try (MapDbState state = open()) {
-                state.clear();
                 files.failSyncAfter(sync);
-                IntStream.range(0, 300).forEach(i -> numbered(state).put(i, text));
+                state.restore(new ByteArrayInputStream(snapshot.toByteArray()));
                 try {
                     state.commit(Bytes.utf8("restored")).finish();
                 } catch (IOException e) {
                     state.commit(Bytes.utf8("restored")).finish();
                 }
             } catch (StorageException e) {
-                assertThat(e).hasMessageContaining("cannot be written");
+                assertThat(e).hasMessageContaining("the state in /state cannot be");
             }
             files.failSyncAfter(Long.MAX_VALUE / 2);
             files.crashKeepingNothing();

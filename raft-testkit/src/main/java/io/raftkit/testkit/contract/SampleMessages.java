@@ -64,7 +64,8 @@ final class SampleMessages {
                 new Message.AppendEntries(53, 54, new LogId(1, 9), entries(), 8),
                 new Message.AppendEntriesResponse(55, 56, true, PLACE, 57, LIFE),
                 new Message.AppendEntriesResponse(58, 59, false, LogId.ZERO, 60, LIFE),
-                new Message.AppendEntriesResponse(61, 62, true, PLACE, 63, LIFE, "host:1", new Levels(1, 2), true, 64));
+                new Message.AppendEntriesResponse(
+                        61, 62, true, PLACE, 63, LIFE, "host:1", new Levels(1, 2), true, true, 64));
     }
 
     private static List<LogEntry> entries() {
