@@ -17,8 +17,9 @@ import org.HdrHistogram.Recorder;
 
 /**
  * Measures the latency of writes to three nodes with a large state on disk, while a fourth node with empty directories
- * catches up. The writes have a fixed rate and are timed from when they should have started. Nine of ten go to
- * one of {@value #HOT_PAIRS} pairs, the others to any.
+ * catches up. The writes have a fixed rate and are timed from when they should have started. Most go to
+ * one of {@value #HOT_PAIRS} pairs. One in {@value #WRITES_PER_COLD} goes to any, which takes up to four reads from the
+ * disk at each node: with many of those, the shared disk has no capacity left for catching up.
  *
  * <p>Arguments: size of the state in MiB, limit for the snapshot in MiB/s, writes a second, seconds
  * to measure before and after, and parent directory of the data, which needs seven times the size of the state:
@@ -33,7 +34,8 @@ public final class CatchUpOnDisk {
     private static final int PAIRS_PER_MIB = 1024;
     private static final int PADDING_BYTES = 1 << 19;
     private static final int HOT_PAIRS = 10_000;
-    private static final int COMPARED_PAIRS = 20_000;
+    private static final int WRITES_PER_COLD = 100;
+    private static final int COMPARED_PAIRS = 5_000;
     private static final long PROGRESS_NANOS = 20_000_000_000L;
 
     private final GrowingCluster cluster;
@@ -60,6 +62,7 @@ public final class CatchUpOnDisk {
         long seconds = arguments.length > 3 ? Long.parseLong(arguments[3]) : 60;
         RaftConfig config = RaftConfig.builder()
                 .trailingEntries(0)
+                .maxInFlightBytes(1 << 20) // the new node writes the log that it lacks in steps of this size
                 .snapshotWriteBytesPerSecond(limit)
                 .snapshotSendBytesPerSecond(limit)
                 .build();
@@ -134,14 +137,16 @@ public final class CatchUpOnDisk {
             all.add(latencies.getIntervalHistogram());
             System.out.printf(
                     Locale.ROOT,
-                    "%-24s %4d s: p50 %6.1f ms, p99 %6.1f ms, longest %6.0f ms, %d failed, %d MiB received%n",
+                    "%-24s %4d s: p50 %6.1f ms, p99 %6.1f ms, longest %6.0f ms, %d MiB received%n",
                     phase,
                     TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun),
                     millis(all, 50),
                     millis(all, 99),
                     millis(all, 100),
-                    failures.get(),
                     cluster.receivedBytes() >> 20);
+            if (failures.get() > 0) {
+                throw new IllegalStateException(failures + " writes have failed: try a lower rate");
+            }
         } while (!isDone.getAsBoolean());
         return all;
     }
@@ -153,7 +158,8 @@ public final class CatchUpOnDisk {
             LockSupport.parkNanos(start - System.nanoTime());
         }
         var unused = cluster.leader()
-                .propose(PairsOnDisk.put(keys.nextLong(keys.nextInt(10) == 0 ? pairs : HOT_PAIRS), VALUE_BYTES))
+                .propose(PairsOnDisk.put(
+                        keys.nextLong(keys.nextInt(WRITES_PER_COLD) == 0 ? pairs : HOT_PAIRS), VALUE_BYTES))
                 .whenComplete((result, failure) -> {
                     latencies.recordValue(System.nanoTime() - start);
                     failures.addAndGet(failure == null ? 0 : 1);

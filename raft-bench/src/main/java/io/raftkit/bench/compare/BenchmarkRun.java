@@ -37,14 +37,20 @@ final class BenchmarkRun {
     /**
      * Measures each library at each point in each round. All libraries run at a point before the next point, and each
      * round starts with another library.
+     *
+     * @param jvms lists of points that share a JVM, and differ only in their load
      */
-    void measureInRounds(List<Scenario> points, int rounds) throws IOException, InterruptedException {
+    void measureInRounds(List<List<Scenario>> jvms, int rounds) throws IOException, InterruptedException {
         List<RaftLibrary> order = new ArrayList<>(libraries);
         for (int round = 1; round <= rounds; round++) {
-            for (Scenario point : points) {
+            for (List<Scenario> points : jvms) {
                 for (RaftLibrary library : order) {
-                    if (supports(library, point)) {
-                        measure(point.withLibrary(library.name()), round);
+                    if (points.stream().anyMatch(point -> supports(library, point))) {
+                        measure(
+                                points.stream()
+                                        .map(point -> point.withLibrary(library.name()))
+                                        .toList(),
+                                round);
                     }
                 }
             }
@@ -64,11 +70,15 @@ final class BenchmarkRun {
 
     /** Measures one scenario, prints the result, and saves all results so far. */
     Measurement measure(Scenario scenario, int round) throws IOException, InterruptedException {
-        Measurement measurement = launcher.measure(scenario, round);
-        measurements.add(measurement);
-        System.out.println(line(measurement));
+        return measure(List.of(scenario), round).get(0);
+    }
+
+    private List<Measurement> measure(List<Scenario> scenarios, int round) throws IOException, InterruptedException {
+        List<Measurement> results = launcher.measure(scenarios, round);
+        measurements.addAll(results);
+        results.forEach(result -> System.out.println(line(result)));
         report().write(out.resolve("results.json"));
-        return measurement;
+        return results;
     }
 
     private static String line(Measurement measurement) {

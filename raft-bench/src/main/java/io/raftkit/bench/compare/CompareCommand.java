@@ -15,6 +15,7 @@ public final class CompareCommand {
         """, """
             --workloads NAMES      write, linearizable, lease, local, mixed, idle; write
             --outstanding NUMBERS  concurrent requests; 1,16,64,256,1024,4096
+            --jvm-for WHAT         a new JVM and warm-up for each point, or for each workload; point
             """ + Usage.LOAD);
 
     private CompareCommand() {}
@@ -23,18 +24,27 @@ public final class CompareCommand {
     public static void run(List<String> arguments) throws IOException, InterruptedException {
         Options options = Options.parse(arguments, USAGE);
         Scenario scenario = defaultScenario(options);
-        List<Scenario> points = new ArrayList<>();
+        List<List<Scenario>> jvms = new ArrayList<>();
         for (int members : options.numbers("members", "3")) {
             for (int valueBytes : options.numbers("value", "256")) {
                 Scenario sized = scenario.withSizes(members, valueBytes);
                 for (String workload : options.texts("workloads", "write")) {
-                    points.addAll(points(options, sized.withWorkload(workload)));
+                    jvms.addAll(byJvm(options, points(options, sized.withWorkload(workload))));
                 }
             }
         }
         BenchmarkRun run = new BenchmarkRun("compare " + String.join(" ", arguments), options);
-        run.measureInRounds(points, options.number("rounds", 3));
+        run.measureInRounds(jvms, options.number("rounds", 3));
         run.finish();
+    }
+
+    private static List<List<Scenario>> byJvm(Options options, List<Scenario> points) {
+        String unit = options.text("jvm-for", "point");
+        return switch (unit) {
+            case "point" -> points.stream().map(List::of).toList();
+            case "workload" -> List.of(points);
+            default -> throw new UsageException("--jvm-for is point or workload, not " + unit);
+        };
     }
 
     private static List<Scenario> points(Options options, Scenario scenario) {

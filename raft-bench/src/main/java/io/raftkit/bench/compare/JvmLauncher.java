@@ -36,31 +36,42 @@ record JvmLauncher(Path directory, List<String> options) {
         return new JvmLauncher(Files.createDirectories(directory), jvm);
     }
 
-    /** Measures a scenario in a new JVM with an empty directory. If it fails, the result has the reason. */
-    Measurement measure(Scenario scenario, int round) throws IOException, InterruptedException {
+    /** Measures scenarios in a new JVM with an empty directory. If it fails, each result has the reason. */
+    List<Measurement> measure(List<Scenario> scenarios, int round) throws IOException, InterruptedException {
         try (ScratchDirectory scratch = ScratchDirectory.in(directory.toString())) {
             Path result = scratch.path().resolve("result.json");
             Path log = scratch.path().resolve("log.txt");
             List<String> arguments =
-                    List.of(JSON.writeValueAsString(scenario), scratch.path().toString(), result.toString());
-            Process process = command(RaftLibrary.named(scenario.contender()), MeasurementProcess.class, arguments)
+                    List.of(JSON.writeValueAsString(scenarios), scratch.path().toString(), result.toString());
+            Process process = command(
+                            RaftLibrary.named(scenarios.get(0).contender()), MeasurementProcess.class, arguments)
                     .redirectErrorStream(true)
                     .redirectOutput(log.toFile())
                     .start();
-            long timeout = STARTUP_MILLIS + scenario.warmUpMillis() + scenario.windowMillis();
+            long timeout = STARTUP_MILLIS
+                    + scenarios.stream()
+                            .mapToLong(each -> each.warmUpMillis() + each.windowMillis())
+                            .sum();
             try {
                 if (!process.waitFor(timeout, TimeUnit.MILLISECONDS)) {
-                    return Measurement.failed(
-                            scenario, round, "the JVM was still running after " + timeout + " ms" + tail(log));
+                    return failed(scenarios, round, "the JVM was still running after " + timeout + " ms" + tail(log));
                 }
             } finally {
                 process.destroyForcibly().waitFor();
             }
             if (process.exitValue() != 0 || !Files.exists(result)) {
-                return Measurement.failed(scenario, round, "exit code " + process.exitValue() + tail(log));
+                return failed(scenarios, round, "exit code " + process.exitValue() + tail(log));
             }
-            return JSON.readValue(result.toFile(), Measurement.class).inRound(round);
+            return Arrays.stream(JSON.readValue(result.toFile(), Measurement[].class))
+                    .map(each -> each.inRound(round))
+                    .toList();
         }
+    }
+
+    private static List<Measurement> failed(List<Scenario> scenarios, int round, String reason) {
+        return scenarios.stream()
+                .map(each -> Measurement.failed(each, round, reason))
+                .toList();
     }
 
     /** Starts a JVM whose standard output the caller reads. Its standard error goes to {@code log}. */

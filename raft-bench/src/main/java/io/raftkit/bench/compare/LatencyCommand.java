@@ -37,7 +37,7 @@ public final class LatencyCommand {
             points.add(scenario.withRate(rate, 0));
         }
         if (!points.isEmpty()) {
-            run.measureInRounds(points, rounds);
+            run.measureInRounds(points.stream().map(List::of).toList(), rounds);
         } else {
             Scenario capacity = scenario.withOutstanding(options.number("capacity-outstanding", 1024));
             for (int round = 1; round <= rounds; round++) {

@@ -38,9 +38,13 @@ abstract sealed class LoadGenerator implements Callable<LoadGenerator.Latencies>
     record Window(long start, long begin, long end) {
         /** Starts now, with the warm-up and duration of a scenario. */
         static Window startingNow(Scenario scenario) {
+            return startingNow(scenario.warmUpMillis(), scenario.windowMillis());
+        }
+
+        static Window startingNow(long warmUpMillis, long windowMillis) {
             long start = System.nanoTime();
-            long begin = start + TimeUnit.MILLISECONDS.toNanos(scenario.warmUpMillis());
-            return new Window(start, begin, begin + TimeUnit.MILLISECONDS.toNanos(scenario.windowMillis()));
+            long begin = start + TimeUnit.MILLISECONDS.toNanos(warmUpMillis);
+            return new Window(start, begin, begin + TimeUnit.MILLISECONDS.toNanos(windowMillis));
         }
 
         private boolean contains(long nanos) {

@@ -14,23 +14,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Main class of a JVM that measures one scenario and exits, so that no library runs with the heap, caches and compiled
+ * Main class of a JVM that measures one library and exits, so that no library runs with the heap, caches and compiled
  * code that another has left.
  */
 final class MeasurementProcess {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Logger LOG = LoggerFactory.getLogger(MeasurementProcess.class);
     private static final int CONCURRENT_WHILE_FILLING = 64;
+    private static final long SETTLE_MILLIS = 1000;
 
     private MeasurementProcess() {}
 
-    /** Arguments: the {@link Scenario} as JSON, the data directory, and the file for the {@link Measurement}. */
+    /** Arguments: a JSON array of {@link Scenario}, the data directory, and the file for the results. */
     public static void main(String[] arguments) {
         int exit = 1;
         try {
-            Scenario scenario = JSON.readValue(arguments[0], Scenario.class);
-            Measurement measurement = measure(scenario, Path.of(arguments[1]));
-            JSON.writeValue(Path.of(arguments[2]).toFile(), measurement);
+            List<Scenario> scenarios = List.of(JSON.readValue(arguments[0], Scenario[].class));
+            JSON.writeValue(Path.of(arguments[2]).toFile(), measure(scenarios, Path.of(arguments[1])));
             exit = 0;
         } catch (Exception | LinkageError e) {
             LOG.error("measurement failed", e);
@@ -39,7 +39,9 @@ final class MeasurementProcess {
         System.exit(exit);
     }
 
-    static Measurement measure(Scenario scenario, Path directory) throws Exception {
+    /** Measures scenarios that differ only in their load on one cluster. Several share one warm-up in equal parts. */
+    static List<Measurement> measure(List<Scenario> scenarios, Path directory) throws Exception {
+        Scenario scenario = scenarios.get(0);
         RaftLibrary library = RaftLibrary.named(scenario.contender());
         Workload workload = Workload.of(scenario);
         ReadLevel level = Workload.level(scenario.workload());
@@ -49,9 +51,22 @@ final class MeasurementProcess {
                 writeEachKey(leader, workload.commands());
             }
             Leadership leadership = new Leadership(leader, () -> cluster.awaitLeader(workload.commands()[0]));
-            Window window = Window.startingNow(scenario);
-            return run(scenario, generators(library, scenario, leadership, workload, window), window)
-                    .withLeaderChanges(leadership.changes());
+            boolean isShared = scenarios.size() > 1;
+            if (isShared) {
+                for (Scenario each : scenarios) {
+                    Window part = Window.startingNow(0, each.warmUpMillis() / scenarios.size());
+                    var unused = run(each, generators(library, each, leadership, workload, part), part);
+                }
+            }
+            List<Measurement> results = new ArrayList<>();
+            for (Scenario each : scenarios) {
+                int changesBefore = leadership.changes();
+                Window window =
+                        isShared ? Window.startingNow(SETTLE_MILLIS, each.windowMillis()) : Window.startingNow(each);
+                results.add(run(each, generators(library, each, leadership, workload, window), window)
+                        .withLeaderChanges(leadership.changes() - changesBefore));
+            }
+            return results;
         }
     }
 

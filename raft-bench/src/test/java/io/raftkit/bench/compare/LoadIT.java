@@ -8,6 +8,7 @@ import io.raftkit.bench.compare.LoadGenerator.Latencies;
 import io.raftkit.bench.compare.LoadGenerator.Window;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -90,6 +91,17 @@ class LoadIT {
         assertThat(latencies.count()).isPositive().isLessThanOrEqualTo(member.submitted.get());
     }
 
+    @Test
+    void oneClusterMeasuresSeveralLoads() throws Exception {
+        List<Scenario> loads = List.of(scenario("write", 1, 0), scenario("write", 8, 0));
+
+        List<Measurement> results = RepeatedMeasurement.until(
+                all -> all.stream().allMatch(each -> each.perSecond() > 0),
+                () -> MeasurementProcess.measure(loads, Files.createTempDirectory(directory, "run-")));
+
+        assertThat(results).map(Measurement::scenario).isEqualTo(loads);
+    }
+
     /** Leads until a certain request, which fails as all later ones do. */
     private static final class Deposed implements Member {
         private final AtomicLong submitted = new AtomicLong();
@@ -169,7 +181,9 @@ class LoadIT {
 
     private Measurement measure(Scenario scenario, Predicate<Measurement> hasResult) throws Exception {
         return RepeatedMeasurement.until(
-                hasResult, () -> MeasurementProcess.measure(scenario, Files.createTempDirectory(directory, "run-")));
+                hasResult,
+                () -> MeasurementProcess.measure(List.of(scenario), Files.createTempDirectory(directory, "run-"))
+                        .get(0));
     }
 
     private static Scenario scenario(String workload, int outstanding, long rate) {
