@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ class KilledScoresIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"mapdb", "mvstore"})
+    @Timeout(value = 3, unit = TimeUnit.HOURS) // for 1,000 kills; each process has its own limit
     void eachAcknowledgedCommandIsAppliedOnceWhenTheProcessIsKilled(String store) throws Exception {
         Path acknowledged = Files.createFile(directory.resolve("acknowledged"));
         Random lifetimes = new Random();
