@@ -227,7 +227,7 @@ class MapDbStateTest {
     /** Most pages of a restored state are no longer on the heap when its first commit is tried again. */
     @Test
     void aRestoredStateIsWholeOrAbsentWhicheverSyncFails() throws IOException {
-        String text = "x".repeat(1000);
+        String text = "x".repeat(8000);
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         try (MapDbState state = open()) {
             IntStream.range(0, 300).forEach(i -> numbered(state).put(i, text));
