@@ -108,7 +108,7 @@ public final class CatchUpOnDisk {
         writeFor("after, with four nodes", seconds);
         System.out.printf(
                 Locale.ROOT,
-                "p99 %.1f ms while catching up, %.1f ms before: %.2f times. %d elections, %d MiB sent, %d MiB of heap%n",
+                "p99 %.1f ms meanwhile, %.1f ms before: %.2f times. %d elections, %d MiB sent, %d MiB of heap%n",
                 millis(during, 99),
                 millis(without, 99),
                 millis(during, 99) / millis(without, 99),

@@ -146,34 +146,17 @@ public sealed interface Message {
 
         /** This response in another round. */
         AppendEntriesResponse inRound(long other) {
-            return new AppendEntriesResponse(
-                    term,
-                    other,
-                    success,
-                    match,
-                    previousIndex,
-                    sender,
-                    address,
-                    levels,
-                    wantsSessions,
-                    isBehind,
-                    diskMicros);
+            return with(other, diskMicros);
         }
 
         /** This response after it has waited for the disk. */
         AppendEntriesResponse afterDisk(long micros) {
+            return with(round, micros);
+        }
+
+        private AppendEntriesResponse with(long n, long micros) {
             return new AppendEntriesResponse(
-                    term,
-                    round,
-                    success,
-                    match,
-                    previousIndex,
-                    sender,
-                    address,
-                    levels,
-                    wantsSessions,
-                    isBehind,
-                    micros);
+                    term, n, success, match, previousIndex, sender, address, levels, wantsSessions, isBehind, micros);
         }
 
         @Override

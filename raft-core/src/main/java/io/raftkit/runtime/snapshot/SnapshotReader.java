@@ -17,8 +17,8 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * Reads snapshots for the state machine to restore, on the apply loop. A state on disk gets them at the rate for writing
- * snapshots: it writes as much, and the log on the same disk takes part in commits meanwhile.
+ * Reads snapshots for the state machine to restore, on the apply loop. A state on disk gets them at the rate for
+ * writing snapshots: it writes as much, and the log on the same disk takes part in commits meanwhile.
  */
 @NodeScope
 public final class SnapshotReader {

@@ -148,7 +148,7 @@ final class PageFile implements Closeable {
         return data;
     }
 
-    /** Like {@link #read}, but remembers damage: every later snapshot would fail too, and no follower could catch up. */
+    /** Like {@link #read}, but remembers damage: later snapshots would fail too, and no follower could catch up. */
     byte[] readForSnapshot(long number) throws IOException {
         try {
             return read(number);
