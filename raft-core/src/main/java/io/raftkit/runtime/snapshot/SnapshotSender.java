@@ -13,8 +13,10 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
 import java.io.EOFException;
 import java.io.IOException;
@@ -67,7 +69,10 @@ public final class SnapshotSender {
     /** By requester; the one served last is at the end. */
     private final Map<NodeId, Transfer> transfers = new LinkedHashMap<>();
 
+    /** Stays empty with a state on the heap, whose log {@link SnapshotTaker} keeps by delaying snapshots. */
     private final LogForReceivers neededLog = new LogForReceivers();
+
+    private final boolean isStateOnDisk;
     private final SnapshotStore store;
     private final EventLoop bulk;
     private final NodeSettings settings;
@@ -84,8 +89,15 @@ public final class SnapshotSender {
     private boolean isIdleCheckScheduled;
 
     @Inject
-    SnapshotSender(SnapshotStore store, NodeLoops loops, NodeSettings settings, Peers peers, Lifecycle lifecycle) {
+    SnapshotSender(
+            SnapshotStore store,
+            StateMachine machine,
+            NodeLoops loops,
+            NodeSettings settings,
+            Peers peers,
+            Lifecycle lifecycle) {
         this.store = store;
+        this.isStateOnDisk = machine instanceof DurableStateMachine;
         this.bulk = loops.bulk();
         this.settings = settings;
         this.peers = peers;
@@ -168,7 +180,7 @@ public final class SnapshotSender {
     private void recordProgress(NodeId follower) {
         recordActivity();
         Snapshot snapshot = offered.get(follower);
-        if (snapshot != null) {
+        if (isStateOnDisk && snapshot != null) {
             neededLog.receives(follower, snapshot.index(), bulk.nanoTime());
         }
     }
