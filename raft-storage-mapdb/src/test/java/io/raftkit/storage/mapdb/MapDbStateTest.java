@@ -238,6 +238,7 @@ class MapDbStateTest {
         }
         assertThat(snapshot.size()).isGreaterThan(1 << 20);
         for (long sync = 0; sync == files.failedSyncs(); sync++) {
+            boolean isCommitted = false;
             try (MapDbState state = open()) {
                 files.failSyncAfter(sync);
                 state.restore(new ByteArrayInputStream(snapshot.toByteArray()));
@@ -246,7 +247,9 @@ class MapDbStateTest {
                 } catch (IOException e) {
                     state.commit(Bytes.utf8("restored")).finish();
                 }
+                isCommitted = true;
             } catch (StorageException e) {
+                assertThat(files.failedSyncs()).isGreaterThan(sync);
                 assertThat(e).hasMessageContaining("the state in /state cannot be");
             }
             files.failSyncAfter(Long.MAX_VALUE / 2);
@@ -255,6 +258,9 @@ class MapDbStateTest {
             try (MapDbState state = open()) {
                 assertThat(List.copyOf(numbered(state).values()))
                         .hasSize(state.position().equals(Bytes.EMPTY) ? 0 : 300);
+                if (isCommitted) {
+                    assertThat(state.position()).isEqualTo(Bytes.utf8("restored"));
+                }
             }
         }
     }
