@@ -72,9 +72,7 @@ class PairsOnDisk extends MapDbStateMachine {
 
     /** The value in a command. */
     static byte[] value(Bytes command) {
-        byte[] value = new byte[command.length() - Long.BYTES];
-        command.asByteBuffer().slice().get(Long.BYTES, value);
-        return value;
+        return command.slice(Long.BYTES).toByteArray();
     }
 
     private static byte[] randomBytes(int length) {
