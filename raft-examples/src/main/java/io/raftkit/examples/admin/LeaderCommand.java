@@ -1,6 +1,7 @@
 package io.raftkit.examples.admin;
 
 import java.io.IOException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -19,6 +20,8 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 on success, 1 on failure, 2 on wrong usage."
         })
 public final class LeaderCommand {
+    private static final int POLL_MILLIS = 20;
+
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -41,11 +44,37 @@ public final class LeaderCommand {
                             description = "The next leader. Default: the most suitable one.")
                     @Nullable
                     String id)
-            throws IOException {
+            throws IOException, InterruptedException {
         try (ClusterAccess cluster = in.connect()) {
-            cluster.transferLeadership(id);
-            in.done("node " + cluster.members().path("leader").asText("?") + " leads");
+            in.done("node " + handOver(cluster, id, HttpAccess.LIMIT) + " leads");
         }
         return 0;
+    }
+
+    /**
+     * Returns the next leader. A transfer ends when the old one has stepped down: the election is not over then, and
+     * other servers may still name the old leader.
+     */
+    static String handOver(ClusterAccess cluster, @Nullable String target, Duration limit)
+            throws IOException, InterruptedException {
+        String old = leader(cluster);
+        cluster.transferLeadership(target);
+        long begun = System.nanoTime();
+        while (true) {
+            String leader = leader(cluster);
+            if (target == null ? !leader.isEmpty() && !leader.equals(old) : leader.equals(target)) {
+                return leader;
+            }
+            if (System.nanoTime() - begun >= limit.toNanos()) {
+                throw new IOException("the leader has stepped down, but after " + limit.toSeconds() + " s "
+                        + (leader.isEmpty() ? "no node" : "node " + leader) + " leads: see `raftkit status`");
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Empty if the server that answers knows none. */
+    private static String leader(ClusterAccess cluster) throws IOException {
+        return cluster.members().path("leader").asText("");
     }
 }
