@@ -1,6 +1,7 @@
 package io.raftkit.runtime;
 
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.Spinner;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,9 +21,6 @@ final class ThreadLoop implements EventLoop, Runnable {
     /** The number of tasks after which due timers run. */
     private static final int TASKS_BETWEEN_TIMERS = 256;
 
-    /** Checks of the queue before the thread parks: about 10 us on an idle processor. */
-    static final int SPINS = 20;
-
     /** A task with its time. Those for the same time run in the order in which they were scheduled. */
     private record Timer(long at, long number, Runnable task) implements Comparable<Timer> {
         @Override
@@ -37,6 +35,7 @@ final class ThreadLoop implements EventLoop, Runnable {
     /** Used by the loop's thread only. */
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
 
+    private final Spinner spinner = new Spinner();
     private final Thread thread;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicBoolean isParked = new AtomicBoolean();
@@ -131,16 +130,14 @@ final class ThreadLoop implements EventLoop, Runnable {
         }
     }
 
-    /** Yields a few times: the next task often arrives sooner than a thread can be parked and unparked. */
-    @SuppressWarnings("ThreadPriorityCheck") // yielding affects speed only
     private boolean findsTaskBySpinning() {
-        for (int i = 0; i < SPINS; i++) {
-            if (!tasks.isEmpty()) {
-                return true;
+        while (tasks.isEmpty()) {
+            if (!spinner.spin()) {
+                return false;
             }
-            Thread.yield();
         }
-        return false;
+        spinner.reset();
+        return true;
     }
 
     /**

@@ -7,12 +7,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,9 @@ class ThreadLoopIT {
     private static final int MANY = 20_000;
     private static final long LIMIT_SECONDS = 60;
     private static final long MILLISECOND = Duration.ofMillis(1).toNanos();
+
+    /** Looks at an empty queue before the loop parks: one before each yield, and two after the last. */
+    private static final int MOST_LOOKS = 22;
 
     private final ThreadLoop loop = new ThreadLoop("test");
     private final List<Integer> done = Collections.synchronizedList(new ArrayList<>());
@@ -72,9 +78,16 @@ class ThreadLoopIT {
     /** Adds a task just after each of the loop's looks at an empty queue, the last of which comes before it parks. */
     @Test
     void taskThatTheLoopHasJustMissedIsRun() throws Exception {
-        for (int look = 1; look <= ThreadLoop.SPINS + 1; look++) {
+        for (int look = 1; look <= MOST_LOOKS; look++) {
             MissedTask tasks = new MissedTask(look);
-            tasks.loop.execute(() -> {});
+            tasks.loop.execute(() -> tasks.thread.complete(Thread.currentThread()));
+            Thread thread = tasks.thread.get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            // On a busy machine, the loop parks after fewer looks.
+            for (awaitParked(thread); tasks.looks.get() < look; awaitParked(thread)) {
+                int before = tasks.looks.get();
+                LockSupport.unpark(thread);
+                tasks.awaitLookAfter(before);
+            }
             assertThat(tasks.ran.await(LIMIT_SECONDS, TimeUnit.SECONDS))
                     .as("a task that arrives after look %d at the queue runs", look)
                     .isTrue();
@@ -88,7 +101,8 @@ class ThreadLoopIT {
         private final ThreadLoop loop = new ThreadLoop("test", this);
         private final CountDownLatch ran = new CountDownLatch(1);
         private final int missedBy;
-        private int looks;
+        private final AtomicInteger looks = new AtomicInteger();
+        private final CompletableFuture<Thread> thread = new CompletableFuture<>();
 
         MissedTask(int missedBy) {
             this.missedBy = missedBy;
@@ -97,10 +111,16 @@ class ThreadLoopIT {
         @Override
         public boolean isEmpty() {
             boolean isEmpty = super.isEmpty();
-            if (isEmpty && ++looks == missedBy) {
+            if (isEmpty && looks.incrementAndGet() == missedBy) {
                 loop.execute(ran::countDown);
             }
             return isEmpty;
+        }
+
+        void awaitLookAfter(int look) throws InterruptedException {
+            while (looks.get() == look) {
+                Thread.sleep(1);
+            }
         }
     }
 
