@@ -21,7 +21,12 @@ import org.mapdb.volume.Volume;
  * <p>The zeros are written, not only allocated: a later sync then has no metadata to write.
  */
 final class SegmentFiles {
-    private static final int SMALLEST_SLICE = 1 << 18;
+    /** A write may have to wait for a slice. */
+    private static final int SMALLEST_SLICE = 1 << 16;
+
+    /** Without direct I/O, each slice also takes a sync. */
+    private static final int SMALLEST_SYNCED_SLICE = 1 << 18;
+
     private static final int LARGEST_SLICE = 1 << 22;
     private static final int ZEROS = 1 << 20;
     /**
@@ -127,8 +132,8 @@ final class SegmentFiles {
      */
     void prepareSpare(long writeBytes) throws IOException {
         Volume volume = spare(options.segmentBytes());
-        long slices = 1 + ZEROS_PER_BYTE * writeBytes / SMALLEST_SLICE;
-        long slice = Math.min(LARGEST_SLICE, slices * SMALLEST_SLICE);
+        long smallest = isDirect(volume) ? SMALLEST_SLICE : SMALLEST_SYNCED_SLICE;
+        long slice = Math.min(LARGEST_SLICE, (1 + ZEROS_PER_BYTE * writeBytes / smallest) * smallest);
         fill(volume, Math.min(options.segmentBytes(), prepared + slice));
         if (!isDirect(volume)) { // direct I/O leaves nothing to sync
             whereThereIsRoom(volume::sync);
