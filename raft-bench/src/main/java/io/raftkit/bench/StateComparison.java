@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -95,20 +94,17 @@ public final class StateComparison {
     private double perSecond(GrowingCluster cluster, LongSupplier keys) throws InterruptedException {
         cluster.awaitAllApplied();
         RaftNode leader = cluster.leader();
-        Semaphore room = new Semaphore(CONCURRENT);
-        AtomicLong committed = new AtomicLong();
+        ClosedLoop writes =
+                new ClosedLoop(() -> leader.propose(PairsOnDisk.put(keys.getAsLong(), VALUE_BYTES)), CONCURRENT);
         long begun = System.nanoTime();
-        while (System.nanoTime() - begun < turnNanos) {
-            room.acquire();
-            var unused = leader.propose(PairsOnDisk.put(keys.getAsLong(), VALUE_BYTES))
-                    .whenComplete((result, failure) -> {
-                        committed.addAndGet(failure == null ? 1 : 0);
-                        room.release();
-                    });
+        writes.fill();
+        long count = CONCURRENT;
+        for (; System.nanoTime() - begun < turnNanos; count++) {
+            writes.completeOne();
         }
-        room.acquire(CONCURRENT);
+        writes.drain();
         cluster.awaitAllApplied();
-        return committed.get() * 1e9 / (System.nanoTime() - begun);
+        return count * 1e9 / (System.nanoTime() - begun);
     }
 
     /** The commands of {@link PairsOnDisk} in a hash map, without snapshots. */

@@ -77,8 +77,10 @@ public class RaftKitLibrary implements RaftLibrary {
                 "MapDbLogStore: direct write (bypasses the page cache) and fdatasync for each group of entries",
                 "NettyTransport over TCP, " + (Epoll.isAvailable() ? "epoll" : "NIO"),
                 "CRC32C of every entry, computed by the leader, verified by followers, stored on disk",
-                "nonBlocking(), a snapshot every " + SNAPSHOT_ENTRIES + " entries (default 100000), and for lease reads"
-                        + " a lease of " + LEASE_MILLIS + " ms (default none)");
+                (way == Way.DISK
+                                ? "state in MapDbState"
+                                : "nonBlocking(), a snapshot every " + SNAPSHOT_ENTRIES + " entries (default 100000)")
+                        + ", and for lease reads a lease of " + LEASE_MILLIS + " ms (default none)");
     }
 
     @Override

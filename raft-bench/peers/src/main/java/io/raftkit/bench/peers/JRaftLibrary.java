@@ -51,6 +51,12 @@ public class JRaftLibrary implements RaftLibrary {
         }
 
         @Override
+        String changedSettings() {
+            return super.changedSettings()
+                    + "; state in RocksDB without write-ahead log, flushed when a memtable is full";
+        }
+
+        @Override
         public Set<ReadLevel> reads() {
             return Set.of();
         }
@@ -73,9 +79,13 @@ public class JRaftLibrary implements RaftLibrary {
                 "RocksDBLogStorage with sync: fdatasync of RocksDB's write-ahead log for each batch",
                 "Bolt over TCP, Netty 4.2 epoll",
                 "neither entries nor messages (default); RocksDB checks its write-ahead log",
-                tuned
-                        ? "applyBatch 256 (32), maxAppendBufferSize 1 MiB (256 KiB), no statistics, no snapshots"
-                        : "defaults, except no snapshots");
+                changedSettings());
+    }
+
+    String changedSettings() {
+        return tuned
+                ? "applyBatch 256 (32), maxAppendBufferSize 1 MiB (256 KiB), no statistics, no snapshots"
+                : "defaults, except no snapshots";
     }
 
     @Override
