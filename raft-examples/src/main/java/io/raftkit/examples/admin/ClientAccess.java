@@ -23,11 +23,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The ports for clients of any program that embeds RaftKit. */
 final class ClientAccess implements ClusterAccess {
+    private static final int LEADER_SECONDS = 5;
+
     private final List<Endpoint> servers;
     private final RaftClient client;
     private final RemoteAdministration administration;
@@ -49,9 +52,26 @@ final class ClientAccess implements ClusterAccess {
         }
     }
 
+    /** The leader's status, because others may lack the last change. Any server's if the leader is silent. */
+    private NodeStatus status() throws IOException {
+        NodeStatus any = get(administration.status());
+        NodeId leader = any.leader();
+        if (leader == null
+                || any.isLeader()
+                || servers.stream().map(Endpoint::id).noneMatch(leader::equals)) {
+            return any;
+        }
+        return administration
+                .report(leader)
+                .thenApply(ServerReport::status)
+                .orTimeout(LEADER_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(failure -> any)
+                .join();
+    }
+
     @Override
     public JsonNode members() throws IOException {
-        NodeStatus status = get(administration.status());
+        NodeStatus status = status();
         NodeId leader = status.leader();
         ObjectNode document = Cluster.JSON.createObjectNode();
         document.put("leader", leader == null ? null : leader.value());
@@ -113,19 +133,21 @@ final class ClientAccess implements ClusterAccess {
         NodeId added = parsed(NodeId::of, id);
         HostPort unused = parsed(HostPort::parse, address); // the cluster would accept any text
         Member joining = Member.joining(new Endpoint(added, address), Suffrage.LEARNER);
-        if (get(administration.status()).configuration().concerns(joining.id())) {
+        NodeStatus status = status();
+        if (status.configuration().concerns(joining.id())) {
             throw new IOException("node " + id + " is already a member");
         }
-        get(administration.changeMembers(now -> now.with(joining)));
+        get(administration.changeMembership(status.configuration().with(joining), status.configurationIndex()));
     }
 
     @Override
     public void remove(String id) throws IOException {
         NodeId removed = parsed(NodeId::of, id);
-        if (!get(administration.status()).configuration().concerns(removed)) {
+        NodeStatus status = status();
+        if (!status.configuration().concerns(removed)) {
             throw new IOException("node " + id + " is no member");
         }
-        get(administration.changeMembers(now -> now.without(removed)));
+        get(administration.changeMembership(status.configuration().without(removed), status.configurationIndex()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftkit.examples.admin;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,24 +58,25 @@ public final class LeaderCommand {
      */
     static String handOver(ClusterAccess cluster, @Nullable String target, Duration limit)
             throws IOException, InterruptedException {
-        String old = leader(cluster);
+        String old = awaitLeader(cluster, leader -> true, limit, "nothing was changed");
         cluster.transferLeadership(target);
+        Predicate<String> isNext = target == null ? leader -> !leader.equals(old) : target::equals;
+        return awaitLeader(cluster, isNext, limit, "the transfer was requested");
+    }
+
+    private static String awaitLeader(ClusterAccess cluster, Predicate<String> isAwaited, Duration limit, String state)
+            throws IOException, InterruptedException {
         long begun = System.nanoTime();
         while (true) {
-            String leader = leader(cluster);
-            if (target == null ? !leader.isEmpty() && !leader.equals(old) : leader.equals(target)) {
+            String leader = cluster.members().path("leader").asText("");
+            if (!leader.isEmpty() && isAwaited.test(leader)) {
                 return leader;
             }
             if (System.nanoTime() - begun >= limit.toNanos()) {
-                throw new IOException("the leader has stepped down, but after " + limit.toSeconds() + " s "
+                throw new IOException(state + ", and after " + limit.toSeconds() + " s "
                         + (leader.isEmpty() ? "no node" : "node " + leader) + " leads: see `raftkit status`");
             }
             Thread.sleep(POLL_MILLIS);
         }
-    }
-
-    /** Empty if the server that answers knows none. */
-    private static String leader(ClusterAccess cluster) throws IOException {
-        return cluster.members().path("leader").asText("");
     }
 }

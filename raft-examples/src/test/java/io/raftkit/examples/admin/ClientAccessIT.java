@@ -74,17 +74,12 @@ class ClientAccessIT {
                     "127.0.0.1:0",
                     ClientPortOptions.DEFAULTS.tls(tls).tokens("the token to read", "the token to write", TOKEN)));
         }
-        awaitMembers(3);
-    }
-
-    /** Each command asks any node, which may lag. */
-    private void awaitMembers(int count) {
         Eventually.holds(
-                "a leader and " + count + " members that all know",
+                "a leader and three members that all know",
                 () -> nodes.stream()
                         .map(RaftNode::status)
                         .allMatch(each -> each.leader() != null
-                                && each.configuration().members().size() == count
+                                && each.configuration().members().size() == IDS.size()
                                 && each.lastApplied() >= each.configurationIndex()));
     }
 
@@ -163,11 +158,9 @@ class ClientAccessIT {
     @Test
     void membersAndLeaderAreChanged() {
         run(0, "member add n4 memory:4");
-        awaitMembers(4);
         assertThat(repeat("member list")).contains("n4    memory:4  learner");
         run(1, "member add n4 memory:4");
         run(0, "member remove n4");
-        awaitMembers(3);
         run(1, "member remove n4");
         assertThat(errors.toString()).contains("node n4 is already a member", "node n4 is no member");
 

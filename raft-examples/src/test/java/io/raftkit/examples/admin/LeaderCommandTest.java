@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LeaderCommandTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    /** A cluster whose answers name these leaders, as JSON: the first before the transfer. */
+    /** A cluster whose answers name these leaders, as JSON. */
     private static ClusterAccess naming(String... leaders) {
         Iterator<String> next = List.of(leaders).iterator();
         return (ClusterAccess) Proxy.newProxyInstance(
@@ -28,6 +28,12 @@ class LeaderCommandTest {
         assertThat(LeaderCommand.handOver(naming("1", "1", "null", "2"), "2", LIMIT))
                 .isEqualTo("2");
         assertThat(LeaderCommand.handOver(naming("1", "1", "null", "3"), null, LIMIT))
+                .isEqualTo("3");
+    }
+
+    @Test
+    void oldLeaderThatWasNotKnownAtFirstIsNotTakenForTheNext() throws Exception {
+        assertThat(LeaderCommand.handOver(naming("null", "1", "1", "3"), null, LIMIT))
                 .isEqualTo("3");
     }
 
