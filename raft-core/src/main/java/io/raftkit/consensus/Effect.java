@@ -1,6 +1,7 @@
 package io.raftkit.consensus;
 
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.HardState;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogEntry;
@@ -238,6 +239,14 @@ public sealed interface Effect {
         }
     }
 
+    /** Make it possible to send to these servers, which are members by the configuration of another member. */
+    record Discovered(List<Endpoint> servers) implements Effect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.discovered(this);
+        }
+    }
+
     /** This server is new, but the members that it was given belong to a cluster without it. */
     record NotAMember(Configuration cluster) implements Effect {
         @Override
@@ -312,6 +321,8 @@ public sealed interface Effect {
         void identityLost(IdentityLost effect);
 
         void membersDiffer(MembersDiffer effect);
+
+        void discovered(Discovered effect);
 
         void notAMember(NotAMember effect);
 

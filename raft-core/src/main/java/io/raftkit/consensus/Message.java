@@ -351,7 +351,7 @@ public sealed interface Message {
     }
 
     /**
-     * A server with an empty log sends its incarnation.
+     * A server with an empty log sends its incarnation. So does one that has moved and finds no leader.
      *
      * @param incarnation the sender's
      * @param proposed the cluster that it proposes to bootstrap; {@link ClusterId#NONE} until it knows the incarnations

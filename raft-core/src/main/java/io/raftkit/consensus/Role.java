@@ -193,6 +193,9 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
 
     @Override
     public Role onIntroduceResponse(Message.IntroduceResponse response) {
+        if (leader() == null) {
+            server.search.answered(server, response);
+        }
         return this;
     }
 

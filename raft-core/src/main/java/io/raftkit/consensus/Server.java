@@ -80,6 +80,8 @@ final class Server {
 
     private boolean wantsSessions;
 
+    final LeaderSearch search = new LeaderSearch();
+
     /** Where others reach this server; empty once a committed configuration has named this address. */
     private String address;
 

@@ -315,6 +315,11 @@ final class RaftLoop implements Effect.Visitor {
     }
 
     @Override
+    public void discovered(Effect.Discovered effect) {
+        peers.discovered(effect.servers());
+    }
+
+    @Override
     public void notAMember(Effect.NotAMember effect) {
         lifecycle.notAMember(effect.cluster());
     }

@@ -44,6 +44,7 @@ class DispatchTest {
             new Effect.NotDone(request("n1", "a"), Effect.Failure.CONFLICT, "why", null),
             new Effect.Removed(1),
             new Effect.MembersDiffer(List.of("n1 lists n4=n4:7000, n2 does not list n4")),
+            new Effect.Discovered(configuration(3).endpoints()),
             new Effect.NotAMember(configuration(3)),
             new Effect.MemberIdentityLost(N2, incarnation("n2")),
             new Effect.Suspicious(N2, "what"));

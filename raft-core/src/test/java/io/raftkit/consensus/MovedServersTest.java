@@ -17,6 +17,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A server that restarts at another address tells the leader, which records the address in the log. */
@@ -79,6 +80,54 @@ class MovedServersTest {
         server.receives(N2, appendConfiguration("2@1", planned));
         server.persistsEverything();
         assertThat(announced(server, heartbeat(1, "2@1", 2))).containsExactly("");
+    }
+
+    // A leader that has joined meanwhile
+
+    private static List<NodeId> asked(List<Effect> effects) {
+        return only(Effect.Send.class, effects).stream()
+                .filter(sent -> sent.message() instanceof Message.Introduce)
+                .map(Effect.Send::to)
+                .toList();
+    }
+
+    private static List<NodeId> askedInFiveTimeouts(TestCore server) {
+        return asked(
+                Stream.generate(server::timesOut).limit(5).flatMap(List::stream).toList());
+    }
+
+    @Test
+    void aMovedServerWithoutALeaderContactsMembersThatOnlyOthersKnow() {
+        TestCore server = TestCore.of(3).reachableAt("new:7000").start();
+        for (int search = 0; search < 2; search++) {
+            assertThat(askedInFiveTimeouts(server)).containsExactly(N2, N3);
+
+            List<Effect> effects = server.receives(N2, new Message.IntroduceResponse(configuration(4), 7));
+
+            assertThat(effects)
+                    .startsWith(
+                            new Effect.Discovered(configuration(4).endpoints().subList(3, 4)));
+            assertThat(asked(effects)).containsExactly(TestCore.N4);
+            assertThat(server.status().configuration().members()).hasSize(3);
+        }
+    }
+
+    @Test
+    void olderAnswersAndThoseOfOtherServersAreIgnored() {
+        TestCore server = TestCore.of(3).reachableAt("new:7000").start();
+        askedInFiveTimeouts(server);
+        server.receives(N2, new Message.IntroduceResponse(configuration(4), 7));
+
+        assertThat(server.receives(N3, new Message.IntroduceResponse(configuration(5), 6)))
+                .isEmpty();
+        assertThat(server.receives(TestCore.N4, new Message.IntroduceResponse(configuration(5), 8)))
+                .isEmpty();
+    }
+
+    @Test
+    void aServerThatHasNotMovedWaitsUntilTheLeaderFindsIt() {
+        assertThat(askedInFiveTimeouts(TestCore.of(3).reachableAt("n1:7000").start()))
+                .isEmpty();
     }
 
     // The leader

@@ -25,7 +25,7 @@ public final class Peers {
     private final Transport transport;
     private final NodeSettings settings;
 
-    /** Servers that were members or were named by the user, the latest last. Used on the raft loop once that runs. */
+    /** Servers that were members or were named, the latest last. Used on the raft loop once that runs. */
     private final Map<NodeId, Endpoint> known = new LinkedHashMap<>();
 
     private volatile ClusterId cluster = ClusterId.NONE;
@@ -99,6 +99,12 @@ public final class Peers {
                 .limit(Math.max(0, known.size() - MAX_FORMER_MEMBERS))
                 .toList()
                 .forEach(known::remove);
+    }
+
+    /** Makes it possible to send to servers that are not in the configuration in force, as to former members. */
+    public void discovered(List<Endpoint> servers) {
+        servers.forEach(server -> known.put(server.id(), server));
+        reconfigured(configuration);
     }
 
     /** Whether the server is in the configuration in force. From any thread. */

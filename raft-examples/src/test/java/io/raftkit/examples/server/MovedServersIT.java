@@ -69,6 +69,26 @@ class MovedServersIT {
         assertThat(acknowledged).allSatisfy(key -> assertThat(pairs).contains(key + "=\"" + key + "\""));
     }
 
+    @Test
+    void movedServerFindsALeaderThatJoinedWhileItWasDown() throws Exception {
+        cluster.startAll();
+        assertThat(cluster.post(3, "/greeting=hello").statusCode()).isEqualTo(200);
+        Eventually.holds("server 3 to know the members", () -> cluster.knowsAddresses(3));
+        cluster.stop(3);
+        cluster.join(4, 1);
+        cluster.awaitVoter(4);
+        Eventually.holds(
+                "server 4 to lead",
+                () -> cluster.post(4, "/leader/4").statusCode() == 204 && cluster.awaitLeader() == 4);
+        cluster.move(3);
+
+        cluster.start(3);
+
+        Eventually.holds(
+                "server 3 to follow", () -> !cluster.status(3).path("leader").isNull());
+        assertThat(cluster.get(3, "/kv/greeting").body()).isEqualTo("hello");
+    }
+
     /** The servers that are left were told to join through servers that no longer exist. */
     @Test
     void serversRestartWithTheirFirstArgumentsAfterAllOthersWereReplaced() throws Exception {

@@ -198,6 +198,11 @@ final class ScriptedDriver implements Effect.Visitor {
     }
 
     @Override
+    public void discovered(Effect.Discovered effect) {
+        // Scripts find a server by its id alone.
+    }
+
+    @Override
     public void notAMember(Effect.NotAMember effect) {
         say("is not a member of " + ConfigurationSyntax.of(effect.cluster()));
     }

@@ -71,6 +71,12 @@ class SimulationTest {
         assertThat(asItWas.run().acknowledged()).isPositive();
     }
 
+    /** Regression test: this seed has revealed a bug with nodes that move while members are added. */
+    @Test
+    void bugFoundWithMovingNodesStaysFixed() {
+        assertThat(Simulation.of(96000762).run().acknowledged()).isPositive();
+    }
+
     @Test
     void theSameSeedGivesTheSameRun() {
         for (long seed = 1000; seed < 1005; seed++) {
