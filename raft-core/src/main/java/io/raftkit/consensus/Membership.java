@@ -381,7 +381,7 @@ final class Membership {
         }
     }
 
-    /** Handles a message from a server with an empty disk. The answer repeats the nonce, if the message has one. */
+    /** Handles a message from a server whose disk may be empty. The answer repeats the nonce, if there is one. */
     void introduced(NodeId from, Incarnation incarnation, long nonce) {
         Member member = server.configuration().member(from).orElse(null);
         if (member != null && member.incarnation().equals(Incarnation.UNKNOWN)) {

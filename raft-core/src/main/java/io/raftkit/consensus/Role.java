@@ -182,7 +182,7 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
         return this;
     }
 
-    /** Tells a server with an empty log that the cluster is already bootstrapped. */
+    /** Sends the configuration to a server with an empty log, or to one that searches for the leader. */
     @Override
     public Role onIntroduce(Message.Introduce message) {
         server.outbox.send(
