@@ -26,6 +26,9 @@ public final class Spinner {
 
     private static final int MAX_BACKOFF = 8192;
 
+    /** Each wait with spinning reduces the backoff by one in so many. */
+    private static final int BACKOFF_DECAY = 64;
+
     /** Work is rare if two waits begin so far apart. */
     private static final long IDLE_NANOS = 10_000_000;
 
@@ -86,7 +89,7 @@ public final class Spinner {
             waitsWithoutSpinning--;
             return false;
         }
-        backoff = Math.max(MIN_BACKOFF, backoff - backoff / MIN_BACKOFF);
+        backoff = Math.max(MIN_BACKOFF, backoff - backoff / BACKOFF_DECAY);
         return true;
     }
 }
