@@ -31,7 +31,7 @@ public interface Administration {
     CompletableFuture<Long> changeMembership(Configuration target, long expectedConfigurationIndex);
 
     /**
-     * Derives the new members from the present ones. If another change comes in between, the future fails with {@code
+     * Derives the new members from the current ones. After a concurrent change, the future fails with {@code
      * ConfigurationConflictException}, and you can try again.
      */
     default CompletableFuture<Long> changeMembers(UnaryOperator<Configuration> change) {
@@ -39,9 +39,9 @@ public interface Administration {
                         status -> changeMembership(change.apply(status.configuration()), status.configurationIndex()));
     }
 
-    /** Lets the most suitable of the other voters lead. */
+    /** Transfers leadership to the most suitable other voter. */
     CompletableFuture<Void> transferLeadership();
 
-    /** Lets this voter lead. See {@link RaftNode#transferLeadership(NodeId)}. */
+    /** Transfers leadership to this voter. See {@link RaftNode#transferLeadership(NodeId)}. */
     CompletableFuture<Void> transferLeadership(NodeId target);
 }

@@ -7,13 +7,13 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Objects;
 
-/** A stream of unknown length within another: blocks with their lengths, and an empty one at the end. */
+/** Embeds a stream of unknown length in another stream: length-prefixed blocks, ended by an empty block. */
 final class Blocks {
     private static final int MAX_BYTES = 64 << 10;
 
     private Blocks() {}
 
-    /** Writes blocks. Ends them when it is closed, and leaves the other stream open. */
+    /** Writes blocks. Closing it writes the empty block and leaves the outer stream open. */
     static final class Output extends OutputStream {
         private final DataOutputStream target;
         private final byte[] block = new byte[MAX_BYTES];
@@ -57,7 +57,7 @@ final class Blocks {
         }
     }
 
-    /** Reads the blocks up to their end. Leaves the other stream open. */
+    /** Reads the blocks up to their end. Leaves the outer stream open. */
     static final class Input extends InputStream {
         private final DataInputStream source;
         private int left;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A command of a {@link Session}, which guards all fields that change. */
+/** A command of a {@link Session}. The session's lock guards all mutable fields. */
 final class Command {
     final long sequence;
     final Bytes bytes;
@@ -27,11 +27,11 @@ final class Command {
     /** Whether an attempt may have had an effect although it failed. */
     boolean isUncertain;
 
-    /** The last failure that surely had none. */
+    /** The last failure of an attempt that certainly had no effect. */
     @Nullable
     RaftException harmless;
 
-    /** Why it is not sent any more; another request then takes its place. */
+    /** The reason why the command is no longer sent; a Skip request then replaces it. */
     @Nullable
     RaftException refusal;
 

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The deadlines of a session's commands. Almost all commands are answered long before, so a deadline is forgotten with
- * the answer, and one timer serves all.
+ * The deadlines of a session's commands. Almost all commands are answered long before their deadline, so the answer
+ * removes the deadline, and all deadlines share one timer.
  */
 final class Deadlines {
     private static final Duration LONGEST = Duration.ofDays(10_000);
@@ -26,7 +26,7 @@ final class Deadlines {
     private long timerAt;
 
     Deadlines(SessionLink link) {
-        long start = link.nanoTime(); // the clock may begin anywhere
+        long start = link.nanoTime(); // the clock's origin is arbitrary
         this.link = link;
         this.waiting = new TreeSet<>(
                 Comparator.<Deadline>comparingLong(each -> each.at - start).thenComparingLong(Deadline::number));

@@ -5,9 +5,9 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Notices when the oldest command of a session has no answer for long, so that it may be lost. How long that is follows
- * from earlier answers: it doubles each time, and shrinks slowly while commands are answered. So a slow cluster is
- * suspected rarely.
+ * Detects that the oldest command of a session has been unanswered for so long that it may be lost. The timeout adapts:
+ * it doubles each time it expires, and shrinks slowly while commands are answered. A slow cluster therefore rarely
+ * triggers it.
  */
 final class LossWatch {
     private static final Duration SHORTEST = Duration.ofMillis(200);
@@ -23,11 +23,11 @@ final class LossWatch {
     private long seen;
 
     /**
-     * A watch that begins with the first command.
+     * Creates a timer that starts with the first command.
      *
      * @param timer runs a task after a delay
      * @param oldest returns the number of the oldest command without an answer; 0 if there is none
-     * @param suspicion is called when that may be lost
+     * @param suspicion is called when that command may be lost
      */
     LossWatch(BiConsumer<Duration, Runnable> timer, LongSupplier oldest, Runnable suspicion) {
         this.timer = timer;
@@ -35,7 +35,7 @@ final class LossWatch {
         this.suspicion = suspicion;
     }
 
-    /** There is a new command. */
+    /** Starts the timer for a new command, unless it is running. */
     synchronized void begin() {
         if (!isRunning) {
             isRunning = true;

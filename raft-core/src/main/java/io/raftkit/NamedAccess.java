@@ -34,7 +34,7 @@ final class NamedAccess implements RaftAccess {
         return next;
     }
 
-    /** The next events of this state machine. Asks again after those of others. */
+    /** The next events of this state machine. Asks again if it gets only events of other state machines. */
     private final class Next extends CompletableFuture<List<Published>> {
         private volatile CompletableFuture<List<Published>> request = this;
 

@@ -26,8 +26,7 @@ public interface RaftAccess {
 
     /**
      * Waits for the next events that the state machine publishes ({@code ApplyContext.publish}), and returns them in
-     * their order. Ask again with the index of the last one, also at another server, and you miss none and get none
-     * twice:
+     * their order. Ask again with the index of the last one, also at another server, to get each event exactly once:
      *
      * <pre>{@code
      * long after = node.read(query, Consistency.LINEARIZABLE).get().index();
@@ -54,6 +53,6 @@ public interface RaftAccess {
         return new NamedAccess(this, Address.of(name));
     }
 
-    /** For {@link Session}, and for what builds on sessions. */
+    /** The link that {@link Session} and libraries built on sessions use. */
     SessionLink sessions();
 }

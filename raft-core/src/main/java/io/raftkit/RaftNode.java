@@ -187,8 +187,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Changes the members and the leader also if another node leads: this one then forwards the request, and if the
-     * leader has not answered within {@code requestTimeout}, the future fails with {@code OutcomeUnknownException}.
+     * Changes the members and the leader from any node. A node that does not lead forwards the request. If the leader
+     * has not answered within {@code requestTimeout}, the future fails with {@code OutcomeUnknownException}.
      */
     public Administration administration() {
         return new Administration() {
@@ -234,14 +234,14 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
         return runtime.status();
     }
 
-    /** Whether this node runs and can serve clients, and if not, why: for probes of a supervisor, and for people. */
+    /** Whether this node runs and can serve clients, and if not, why: for health probes and operators. */
     public NodeHealth health() {
         return runtime.health();
     }
 
     /**
-     * How busy this node is: the lag of its followers, its queues and their limits, and its connections. Cheap enough
-     * to be called every second. What concerns followers is as of the last heartbeat.
+     * The load of this node: the lag of its followers, its queues and their limits, and its connections. Cheap enough
+     * to be called every second. The values for followers are as of the last heartbeat.
      *
      * @throws IllegalStateException if it was never started
      */
@@ -250,10 +250,10 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Reports measurements to {@code observer} from now on, beginning with the present role and configuration, and no
-     * longer to the one before. {@code RaftMetrics} in {@code raft-metrics} makes metrics of them.
+     * Reports measurements to {@code observer} from now on, beginning with the present role and configuration, and
+     * replaces the previous observer. {@code RaftMetrics} in {@code raft-metrics} makes metrics of them.
      *
-     * @param observer {@link NodeObserver#NONE} to end this
+     * @param observer {@link NodeObserver#NONE} to stop reporting
      */
     public void observe(NodeObserver observer) {
         runtime.observe(observer);

@@ -152,9 +152,9 @@ public final class RaftNodeBuilder {
 
     /**
      * Promises that the state machine, and the code that is chained to the futures of this node, never block and return
-     * within microseconds. They then run on the loop that handles messages, which saves a change of threads for each
-     * request. If they block all the same, elections and replication stop meanwhile; so restoring a large snapshot
-     * costs a leader its office.
+     * within microseconds. They then run on the loop that handles messages, which saves a thread switch for each
+     * request. If they do block, elections and replication stop meanwhile, so a leader that restores a large snapshot
+     * loses its leadership.
      */
     public RaftNodeBuilder nonBlocking() {
         isNonBlocking = true;
@@ -163,9 +163,9 @@ public final class RaftNodeBuilder {
 
     /**
      * The highest {@linkplain Levels features} that the cluster may begin to use, 0 to {@link Levels#NEWEST}; default
-     * the newest. It begins when a client first opens a session, or when all members declare an {@linkplain
-     * #applicationVersion application version}, and older versions of RaftKit cannot open its data from then on. While
-     * you may still want to return to an older version, set a lower number on any node.
+     * the newest. The cluster begins to use them when a client first opens a session, or when all members declare an
+     * {@linkplain #applicationVersion application version}, and older versions of RaftKit cannot open its data from
+     * then on. While you may still want to return to an older version, set a lower number on any node.
      */
     public RaftNodeBuilder newestFeatures(int value) {
         if (value > Levels.NEWEST) {

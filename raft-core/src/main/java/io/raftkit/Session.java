@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class Session implements AutoCloseable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Requests to renew the session within its timeout. */
+    /** The number of keep-alive requests per session timeout. */
     private static final int RENEWALS = 3;
 
-    /** The part of the timeout by which this client counts on less than the leader grants, for clocks that drift. */
+    /** Safety margin for clock drift: the client relies on the timeout minus {@code timeout / MARGIN}. */
     private static final int MARGIN = 10;
 
     private static final int MAX_PENDING = 16_000;
@@ -69,7 +69,7 @@ public final class Session implements AutoCloseable {
     /** The commands from the first undecided one on, without gaps. */
     private final Deque<Command> pending = new ArrayDeque<>();
 
-    /** Those of them that are to be sent now, in their order. */
+    /** The pending commands that must be sent now, in order. */
     private final Deque<Command> unsent = new ArrayDeque<>();
 
     private boolean isSending;
@@ -84,7 +84,7 @@ public final class Session implements AutoCloseable {
     private boolean isResendScheduled;
     private Duration delay = SHORTEST_DELAY;
 
-    /** When the latest request was sent that the leader has answered. */
+    /** The send time of the latest request that the leader has answered. */
     private ClockReading renewed;
 
     private boolean isRenewalScheduled;
@@ -138,7 +138,7 @@ public final class Session implements AutoCloseable {
      * been applied, but will not be later. It fails with {@code OutcomeUnknownException} if the node stops or the
      * session is closed, and with {@code ResultTooLongException} if the result does not fit into a message. A command
      * fails without effect with {@code OverloadedException} if too many of this session are pending, and with {@code
-     * InvalidRequestException} if the leader accepts none of its length.
+     * InvalidRequestException} if it is too long for the leader.
      *
      * @throws IllegalArgumentException if the command is longer than {@code maxCommandBytes} less 25 bytes
      */
@@ -149,9 +149,9 @@ public final class Session implements AutoCloseable {
     /**
      * Proposes a command like {@link #propose(Bytes)}, and waits no longer than {@code patience} for its outcome.
      *
-     * <p>If it surely was not appended within {@code requestTimeout}, for instance because there was no leader, it
+     * <p>If it certainly was not appended within {@code requestTimeout}, for instance because there was no leader, it
      * never will be, and the future fails with the reason of the last attempt. Otherwise it fails with {@link
-     * UndecidedException}, and the session goes on sending the command. {@link #ask} for the outcome later: the
+     * UndecidedException}, and the session keeps sending the command. {@link #ask} for the outcome later: the
      * exception's handle is enough, also in another process.
      */
     public CompletableFuture<Bytes> propose(Bytes command, Duration patience) {
@@ -170,7 +170,7 @@ public final class Session implements AutoCloseable {
         return answer;
     }
 
-    /** Sends the command no more if no attempt can have had an effect, and returns why it had none. */
+    /** Withdraws the command if no attempt can have had an effect, and returns the reason for its failure. */
     private synchronized Optional<RaftException> withdraw(Command command) {
         if (command.isDecided || command.isInFlight() || command.isUncertain) {
             return Optional.empty();
@@ -190,7 +190,7 @@ public final class Session implements AutoCloseable {
 
     /**
      * Asks for the outcome of a command that was undecided at its deadline. If it was never applied, it is applied now,
-     * together with the commands before it that were undecided as well; if it was, its first answer returns.
+     * together with the commands before it that were undecided as well; if it was, the future returns its first answer.
      *
      * <p>The future fails with {@link UndecidedException} if the outcome is still unknown after {@code patience} or
      * when the node or client stops, with {@code InvalidRequestException} if a leader has refused the command for good,
@@ -200,8 +200,8 @@ public final class Session implements AutoCloseable {
      * ResultTooLongException}: the command was applied. It fails with {@code OutcomeUnknownException} if {@code access}
      * reaches another cluster than the session did, also after a recovery.
      *
-     * @param handle that of the exception
-     * @throws IllegalArgumentException if it is none
+     * @param handle the handle of the {@link UndecidedException}
+     * @throws IllegalArgumentException if {@code handle} is not a valid handle
      */
     public static CompletableFuture<Bytes> ask(RaftAccess access, Bytes handle, Duration patience) {
         CompletableFuture<Bytes> answer = new Undecided(access.sessions(), handle, patience).ask();
@@ -249,9 +249,9 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * The time for which the cluster surely keeps this session, also if it hears nothing more from it; zero if the
-     * session may have ended. Counted from the latest request that was answered, by the larger of what the monotonic
-     * and the wall clock say. It is wrong if both stand still, as on a virtual machine that was paused.
+     * The time for which the cluster is certain to keep this session, even if it hears nothing more from it; zero if
+     * the session may have ended. Counted from the latest request that was answered, by the monotonic or the wall
+     * clock, whichever advanced more. It is wrong if both stand still, as on a virtual machine that was paused.
      */
     public Duration remaining() {
         ClockReading now = link.clocks();
@@ -270,7 +270,7 @@ public final class Session implements AutoCloseable {
 
     /**
      * The index at which the latest answered command was applied. {@code Consistency.atLeast} with it lets any node
-     * answer a query from a state that contains all commands which this session has the answers of.
+     * answer a query from a state that contains all answered commands of this session.
      */
     public synchronized long lastIndex() {
         return lastIndex;
@@ -419,7 +419,9 @@ public final class Session implements AutoCloseable {
         });
     }
 
-    /** Renews the session if nothing was answered for so long. The answer also shows which commands were lost. */
+    /**
+     * Renews the session if nothing was answered for {@code silence}. The answer also shows which commands were lost.
+     */
     private void renewAfter(Duration silence) {
         ClockReading now = link.clocks();
         long answered;

@@ -19,7 +19,10 @@ final class SessionOpening {
     private static final Duration LONGEST_TIMEOUT = Duration.ofHours(1);
     private static final Duration DELAY = Duration.ofMillis(500);
 
-    /** A request without an answer for so long was probably lost. A second session that this opens is closed. */
+    /**
+     * A request that is unanswered for this long was probably lost. If the retry opens a second session, that is
+     * closed.
+     */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final SessionLink link;
@@ -55,7 +58,7 @@ final class SessionOpening {
         return opened;
     }
 
-    /** Begins the next attempt, unless it has begun since this was planned. */
+    /** Begins the next attempt, unless it has begun since this call was scheduled. */
     private void attemptAfter(int last) {
         if (opened.isDone() || !attempts.compareAndSet(last, last + 1)) {
             return;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Several state machines in one log, under names. Each has its own commands, queries, events and part of the snapshots,
- * and learns of ended sessions.
+ * and is notified of ended sessions.
  *
  * <pre>{@code
  * builder.stateMachine(StateMachines.of("orders", new Orders()).and("stock", new Stock()));
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>None of them may be a {@link DurableStateMachine}, because their states would not be committed together.
  *
  * <p><b>To add one to a running cluster</b>, name the {@linkplain RaftNodeBuilder#applicationVersion application
- * version} with which it comes: {@code and("audit", new Audit(), 2)}. Until all members have declared that version,
+ * version} that introduces it: {@code and("audit", new Audit(), 2)}. Until all members have declared that version,
  * commands for it fail with {@link InvalidRequestException}, on all servers alike.
  *
  * <p><b>To remove one</b>, first release a version of the application that no longer uses it. Its state is then
@@ -54,8 +54,8 @@ public final class StateMachines implements StateMachine {
     private final Map<Address, Part> parts;
 
     /**
-     * Whether another than the first has come into use. Until then, snapshots are those of the first alone, which
-     * members that do not know the others can still read. Part of the state.
+     * Whether a second state machine is in use. Until then, snapshots hold only the first, which members that do not
+     * know the others can still read. Part of the state.
      */
     private boolean isShared;
 
@@ -80,7 +80,7 @@ public final class StateMachines implements StateMachine {
     }
 
     /**
-     * Adds a state machine that a later version of the application has brought.
+     * Adds a state machine that a later version of the application introduces.
      *
      * @param since the application version that all members must have declared before it gets commands
      */
@@ -100,7 +100,7 @@ public final class StateMachines implements StateMachine {
         }
         Part part = parts.get(address);
         if (part == null || context.applicationVersion() < part.since()) {
-            // The same words at every server, whether it knows the name or not: sessions keep them.
+            // The text must not depend on whether this server knows the name: sessions store it.
             return Address.refused("not all members have the state machine " + address.name());
         }
         isShared |= !address.equals(first);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks for the outcome of a command that was undecided at its deadline. Its handle holds the id of its cluster (16
- * bytes) and the requests of all commands from the first undecided one up to it, each after its length, because a
- * session applies them in their order.
+ * bytes) and the requests of all commands from the first undecided one up to it, each prefixed with its length, because
+ * a session applies them in their order.
  */
 final class Undecided {
     private static final Duration DELAY = Duration.ofMillis(100);
@@ -38,8 +38,8 @@ final class Undecided {
     private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
 
     /**
-     * The number of requests whose commands are decided. They are not sent again: otherwise they could take the room of
-     * the others forever, if the servers accept only some of all.
+     * The number of requests whose commands are decided. They are not sent again: if the servers accept only some of
+     * the requests, these could otherwise crowd out the rest forever.
      */
     private final AtomicInteger decided = new AtomicInteger();
 
@@ -105,7 +105,7 @@ final class Undecided {
         return answer;
     }
 
-    /** The next handle is shorter, so that another attempt goes on from here. */
+    /** The next handle is shorter, so that the next attempt continues from here. */
     private void fail(String when) {
         List<Bytes> undecided = requests.subList(decided.get(), requests.size());
         answer.completeExceptionally(new UndecidedException(message(when), () -> encode(cluster, undecided)));

@@ -8,7 +8,7 @@ abstract class Call {
 
     final Frame request;
 
-    /** By the clock of the event loop. */
+    /** Measured on the event loop's clock. */
     final long deadline;
 
     /** Whether the request may have reached a server. Used on the event loop. */

@@ -47,13 +47,13 @@ public final class ClientOptions {
         return new ClientOptions(name, null, true, token, requestTimeout, maxPendingBytes);
     }
 
-    /** The token that the servers ask for, see {@link ClientPortOptions#tokens}. */
+    /** Sets the token that the servers require, see {@link ClientPortOptions#tokens}. */
     public ClientOptions token(String shown) {
         return new ClientOptions(name, tls, isPlainTextAllowed, shown, requestTimeout, maxPendingBytes);
     }
 
     /**
-     * The time after which a query, or the opening of a session, fails. It covers all attempts, at whichever server.
+     * The time after which a query, or the opening of a session, fails. It covers all attempts on all servers.
      *
      * @param timeout 10 ms to 1 hour
      */
@@ -65,7 +65,7 @@ public final class ClientOptions {
     }
 
     /**
-     * Limits the memory for requests that are not answered. More fail with {@code OverloadedException}. No command may
+     * Limits the memory for unanswered requests. Further requests fail with {@code OverloadedException}. No command may
      * be longer than half of it.
      *
      * @param most at least 1 MiB
@@ -102,7 +102,7 @@ public final class ClientOptions {
         return maxPendingBytes;
     }
 
-    /** Without the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return (tls == null ? "plain text" : tls.toString()) + ", requestTimeout " + requestTimeout;

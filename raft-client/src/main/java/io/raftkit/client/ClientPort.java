@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A port at which a node serves {@link RaftClient}s. It is separate from the port for other nodes, and no client can
- * pass as a member there.
+ * act as a member through it.
  *
  * <pre>{@code
  * RaftNode node = RaftNode.builder(). ... .build().start();
@@ -121,7 +121,7 @@ public final class ClientPort implements AutoCloseable {
     // A failed close needs no handling: the channel has ended.
     @SuppressWarnings("FutureReturnValueIgnored")
     private void accept(Channel channel) {
-        if (channels.size() > options.maxConnections()) { // one of them is the channel that listens
+        if (channels.size() > options.maxConnections()) { // includes the listening channel
             log.warnOnce("refused a client", "there are already maxConnections, " + options.maxConnections());
             channel.close();
             return;
@@ -134,7 +134,7 @@ public final class ClientPort implements AutoCloseable {
                         new ConnectionErrorHandler(log));
     }
 
-    /** The port; the system has chosen it if {@code address} named port 0. */
+    /** The port number. The system chooses it if {@code address} has port 0. */
     public int port() {
         return channels.stream()
                 .filter(NioServerSocketChannel.class::isInstance)
@@ -143,7 +143,7 @@ public final class ClientPort implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("the port is closed"));
     }
 
-    /** Closes all connections and the port. Clients then turn to other servers. The node goes on. */
+    /** Closes all connections and the port. Clients then switch to other servers. The node keeps running. */
     @Override
     public void close() {
         channels.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);

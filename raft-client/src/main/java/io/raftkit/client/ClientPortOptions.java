@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may use a {@link ClientPort}. Immutable: each method returns a changed copy.
+ * The access rules of a {@link ClientPort}. Immutable: each method returns a changed copy.
  *
  * <p>Without tokens, every client that can connect may read and write, and clients on the same host may also administer
  * the cluster. Without TLS, the port listens on loopback only, unless {@link #plainText} allows more.
@@ -17,7 +17,7 @@ public final class ClientPortOptions {
 
     private static final int MIN_TOKEN_CHARACTERS = 16;
 
-    /** What a client may do. Each also may what those before it may. */
+    /** A client's permission. Each includes the earlier ones. */
     enum Right {
         NOTHING,
         READ,
@@ -92,7 +92,7 @@ public final class ClientPortOptions {
     }
 
     /**
-     * Limits the clients that are connected at a time.
+     * Limits the number of concurrent client connections.
      *
      * @param most at least 1
      */
@@ -116,12 +116,12 @@ public final class ClientPortOptions {
         return maxConnections;
     }
 
-    /** What a client that shows this token may do. */
+    /** The permission that this token grants. */
     Right rightOf(String shown) {
         if (tokens.equals(Tokens.NONE)) {
             return tls == null && !isPlainTextAllowed ? Right.ADMINISTER : Right.WRITE;
         }
-        // All comparisons always run, and take as long for a wrong token, so that the time reveals nothing.
+        // All comparisons always run, in constant time, so that timing reveals nothing about the tokens.
         boolean mayRead = isToken(tokens.toRead, shown);
         boolean mayWrite = isToken(tokens.toWrite, shown);
         boolean mayAdminister = isToken(tokens.toAdminister, shown) && !shown.isEmpty();
@@ -136,7 +136,7 @@ public final class ClientPortOptions {
                 Bytes.utf8(expected).toByteArray(), Bytes.utf8(shown).toByteArray());
     }
 
-    /** Without the tokens. */
+    /** Omits the tokens. */
     @Override
     public String toString() {
         return (tls == null ? "plain text" : tls.toString())

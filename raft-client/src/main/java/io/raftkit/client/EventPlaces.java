@@ -4,17 +4,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Limits how many requests wait for events of a server, and shares the places among its clients: when all are taken,
- * the client with the most loses one to a client with fewer. Used on the event loop of the port.
+ * Limits the pending event requests of a server, and shares the limit among its clients. At the limit, the client with
+ * the most requests loses one slot to a client with fewer. Used on the event loop of the port.
  */
 final class EventPlaces {
-    /** Less than a node has, so that callers in its process get some as well. */
+    /** Lower than the node's own limit, which leaves slots for callers in the node's process. */
     static final int PLACES = 8_000;
 
     private final Map<ServedClient, Integer> taken = new HashMap<>();
     private int total;
 
-    /** Takes a place; false if there is none for this client. It is taken until {@link #release}. */
+    /** Takes a slot; returns false if there is none for this client. The slot stays taken until {@link #release}. */
     boolean take(ServedClient client) {
         if (total >= PLACES) {
             Map.Entry<ServedClient, Integer> most =

@@ -19,7 +19,10 @@ import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import java.util.concurrent.CompletionException;
 
-/** The failure of a request, as a frame: its code is the body, and {@code value} an index that some have. */
+/**
+ * The failure of a request, as a frame: the body is the failure's code, and {@code value} is the index that some
+ * failures carry.
+ */
 enum Failure {
     STATE_MACHINE(1, StateMachineException.class),
     DISK_FULL(2, DiskFullException.class),
@@ -51,7 +54,7 @@ enum Failure {
     static Frame encode(long number, Throwable thrown) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        Failure failure = STATE_MACHINE; // whatever else the state machine has thrown when it was asked
+        Failure failure = STATE_MACHINE; // any other exception that the state machine threw in a query
         for (Failure each : values()) {
             if (each.type.isInstance(cause)) {
                 failure = each;
@@ -81,7 +84,7 @@ enum Failure {
      * @param asked the index in the request
      */
     static RaftException decode(Frame reply, long asked) {
-        Failure failure = STATE_MACHINE; // also for those that a later version adds
+        Failure failure = STATE_MACHINE; // also for codes that a later version adds
         for (Failure each : values()) {
             if (!reply.body().isEmpty() && reply.body().at(0) == each.code) {
                 failure = each;

@@ -18,10 +18,10 @@ import java.util.List;
  * @param number the number of the request, which the reply repeats
  * @param value an index
  * @param text a short text
- * @param body what is left
+ * @param body the remaining bytes
  */
 record Frame(Kind kind, long number, long value, String text, Bytes body) {
-    /** What a frame is. */
+    /** The type of a frame. */
     enum Kind {
         /** The body is the request of a session. */
         COMMAND(1),
@@ -41,9 +41,9 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
         LEADER(8),
         /** Asks for a {@link ServerReport}. */
         STATUS(9),
-        /** Asks for the members in the body, in place of those in the configuration at the index {@code value}. */
+        /** Replaces the members of the configuration at the index {@code value} with those in the body. */
         MEMBERS(10),
-        /** Asks for another leader; the text is its id, or empty. */
+        /** Requests a leadership transfer; the text is the target's id, or empty. */
         TRANSFER(11),
         /** Asks for a snapshot, whose index is in the answer. */
         SNAPSHOT(12);
@@ -54,7 +54,7 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
             this.code = (byte) code;
         }
 
-        /** Whether a request changes something, so that it must not be sent again unless it surely had no effect. */
+        /** Whether a request changes state. Such a request may be resent only if it certainly had no effect. */
         boolean hasEffect() {
             return this == COMMAND || this == MEMBERS || this == TRANSFER;
         }
@@ -90,7 +90,7 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
         return new Frame(kind, 0, 0, "", body);
     }
 
-    /** The same frame for the request with this number. */
+    /** A copy of this frame with another request number. */
     Frame numbered(long other) {
         return new Frame(kind, other, value, text, body);
     }
@@ -130,7 +130,7 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
     /**
      * Reads a frame, whose body shares its bytes.
      *
-     * @throws ProtocolViolationException if it is none
+     * @throws ProtocolViolationException if the bytes are not a frame
      */
     static Frame decode(Bytes encoded) throws ProtocolViolationException {
         if (encoded.length() < HEAD_BYTES) {

@@ -17,7 +17,7 @@ final class Greeting {
     private static final byte VERSION = 1;
 
     /**
-     * What a client says first.
+     * The client's first frame.
      *
      * @param server the server that it wants to reach
      * @param cluster the cluster that it was connected with before; {@code NONE} at first
@@ -44,18 +44,18 @@ final class Greeting {
     /**
      * The server closes the connection.
      *
-     * @param remedy what would help
-     * @param reason why, for the client's user
+     * @param remedy the action that the client can take
+     * @param reason an explanation for the client's user
      */
     record Refusal(Remedy remedy, String reason) implements Response {}
 
-    /** What a client can do that was refused. */
+    /** The action that a refused client can take. */
     enum Remedy {
         /** Perhaps another server accepts it. */
         ANOTHER_SERVER(1),
-        /** The servers have begun a new cluster, and nothing that the client knows is valid there. */
+        /** The servers have begun a new cluster, in which the client's state is not valid. */
         NEW_CLIENT(2),
-        /** It has not the right token. */
+        /** The client's token is missing or wrong. */
         RIGHT_TOKEN(3);
 
         private final byte code;
@@ -72,7 +72,7 @@ final class Greeting {
         }
     }
 
-    /** A part of a greeting. */
+    /** A part of a handshake frame. */
     private interface Part {
         void writeTo(DataOutputStream target) throws IOException;
     }
@@ -105,9 +105,9 @@ final class Greeting {
     }
 
     /**
-     * Reads what a client has sent.
+     * Decodes the client's first frame.
      *
-     * @throws ProtocolViolationException if it is no client, or one of another version
+     * @throws ProtocolViolationException if the peer is not a client, or uses another protocol version
      */
     static Hello decodeHello(Bytes frame) throws ProtocolViolationException {
         return decode(
@@ -115,9 +115,9 @@ final class Greeting {
     }
 
     /**
-     * Reads what a server has answered.
+     * Decodes the server's response.
      *
-     * @throws ProtocolViolationException if it is no server for clients, or one of another version
+     * @throws ProtocolViolationException if the peer is not a client port, or uses another protocol version
      */
     static Response decodeResponse(Bytes frame) throws ProtocolViolationException {
         return decode(frame, "server for clients", source -> {
@@ -135,7 +135,7 @@ final class Greeting {
             target.writeByte(VERSION);
             content.writeTo(target);
         } catch (IOException e) {
-            throw new IllegalArgumentException("a greeting cannot hold this: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot encode the handshake: " + e.getMessage(), e);
         }
         return Bytes.wrap(encoded.toByteArray());
     }
@@ -143,7 +143,7 @@ final class Greeting {
     private static <T> T decode(Bytes frame, String sender, Reader<T> content) throws ProtocolViolationException {
         try (DataInputStream source = new DataInputStream(frame.asInputStream())) {
             if (source.readInt() != MAGIC) {
-                throw new ProtocolViolationException("the other side is no " + sender + " of RaftKit");
+                throw new ProtocolViolationException("the peer is not a RaftKit " + sender);
             }
             byte version = source.readByte();
             if (version != VERSION) {
@@ -152,7 +152,7 @@ final class Greeting {
             }
             return content.read(source);
         } catch (IOException | IllegalArgumentException e) {
-            throw new ProtocolViolationException("the other side is no " + sender + " of RaftKit");
+            throw new ProtocolViolationException("the peer is not a RaftKit " + sender);
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Hands items from any thread to an event loop, which takes all that have arrived at a time. */
+/** Hands items from any thread to an event loop, which processes them in batches. */
 final class Mailbox<T> {
     private final EventLoop loop;
     private final Consumer<List<T>> consumer;

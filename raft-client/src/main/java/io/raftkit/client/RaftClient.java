@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * Bytes answer = client.query(query, Consistency.LINEARIZABLE).get();
  * }</pre>
  *
- * <p>The client connects when it is first used, follows the leader, and turns to another server when one fails. Some of
- * the servers are enough, because each forwards commands to the leader. All methods may be called from any thread.
+ * <p>The client connects when it is first used, follows the leader, and switches to another server when one fails. The
+ * client needs only some of the servers, because each forwards commands to the leader. All methods may be called from
+ * any thread.
  *
  * <p>Futures complete on the client's only thread: a dependent stage must not wait for another request of this client.
  */
@@ -100,7 +101,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         return answer;
     }
 
-    /** Asks a certain server, once. */
+    /** Sends a request to one server, without retries. */
     <T> CompletableFuture<T> ask(NodeId server, Frame request, Function<Frame, T> result) {
         return send(new Attempt<>(request, servers.get(server), result));
     }
@@ -110,16 +111,15 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * The highest index that this client has got an answer from. {@code Consistency.atLeast} with it never shows an
-     * older state than before, at whichever server, without a question to the leader.
+     * The highest index in any answer to this client. With {@code Consistency.atLeast} and this index, no server
+     * returns an older state than before, and none needs to contact the leader.
      */
     public long lastIndex() {
         return lastIndex;
     }
 
     /**
-     * Waits for events, for as long as that takes. If a server no longer has them, the client asks the others before it
-     * fails.
+     * Waits for events without a timeout. If a server no longer has them, the client asks the others before it fails.
      */
     @Override
     public CompletableFuture<List<Published>> events(long index) {
@@ -138,7 +138,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         return new Link();
     }
 
-    /** Shows the servers, and changes the members and the leader. */
+    /** Reports the status of servers, and changes the members and the leader. */
     public RemoteAdministration administration() {
         return new RemoteAdministration(this);
     }
@@ -164,13 +164,13 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         });
     }
 
-    /** A random part of a delay, at least half, so that clients do not come back together. */
+    /** A random delay between half and all of {@code nanos}, so that clients do not retry at the same time. */
     private static Duration withJitter(long nanos) {
         return Duration.ofNanos(ThreadLocalRandom.current().nextLong(nanos / 2, nanos + 1));
     }
 
     private OverloadedException overloaded() {
-        return new OverloadedException("requests of maxPendingBytes, " + options.maxPendingBytes() + ", are pending");
+        return new OverloadedException("pending requests reached maxPendingBytes (" + options.maxPendingBytes() + ")");
     }
 
     private void saw(long index) {
@@ -179,7 +179,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         }
     }
 
-    /** A call that is sent again, perhaps to another server, until it succeeds or its time has passed. */
+    /** A call that is sent again, perhaps to another server, until it succeeds or times out. */
     private abstract class Retried extends Call {
         final int attempt;
         ServerConnection server = servers.preferred();
@@ -262,9 +262,9 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         }
     }
 
-    /** The next events, and what the attempts to get them have in common. */
+    /** The future of the next events, with the state that its attempts share. */
     private static final class Events extends CompletableFuture<List<Published>> {
-        /** The servers that no longer have the events, or were not reached since one had not. */
+        /** The servers that no longer have the events, or were unreachable after one reported that. */
         final Set<ServerConnection> tried = new HashSet<>();
 
         private volatile @Nullable Follow present;
@@ -328,7 +328,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
         }
     }
 
-    /** A request that the caller repeats itself, if at all. */
+    /** A request that is sent once. Retries are up to the caller. */
     private class Attempt<T> extends Call {
         final ServerConnection server;
         private final Function<Frame, T> result;
@@ -387,7 +387,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
             return servers.cluster();
         }
 
-        /** The server checks it as well. A command that never fits would hold up its session. */
+        /** The server checks it as well. A command that never fits would block its session. */
         @Override
         public void check(Bytes command) {
             if (command.length() > options.maxPendingBytes() / 2) {

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Administers a cluster from another process. Every client may ask for the status of servers. Other requests need the
- * token of administrators, see {@link ClientPortOptions#tokens(String, String, String)}.
+ * administrator token, see {@link ClientPortOptions#tokens(String, String, String)}.
  *
  * <p>A change that takes longer than {@code requestTimeout} fails with {@code OutcomeUnknownException} and continues:
  * ask for the status.

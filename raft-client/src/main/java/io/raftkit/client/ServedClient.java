@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One client's connection to a server. Runs on the event loop of the port.
  *
- * <p>While too much of what the client has asked for is not answered, or it does not read the answers, nothing more is
- * read from it.
+ * <p>Applies back-pressure: stops reading from the client while it has too many unanswered requests or does not read
+ * its answers.
  */
 // A failed write or close, or a dropped timer, needs no handling: the connection has ended.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -62,7 +62,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
 
     private static final int OVERHEAD_BYTES = 128;
 
-    /** While the client has not read so many bytes of answers, it gets no more of them, only failures. */
+    /** While this many bytes of answers are unread, the client gets failures instead of further answers. */
     private static final long MAX_UNREAD = MAX_FRAME_BYTES / 2;
 
     private record Reply(Frame frame, int load) {}
@@ -82,10 +82,10 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     /** The bytes of answers that the socket has not taken yet. */
     private final AtomicLong unreadBytes = new AtomicLong();
 
-    /** The leader that the client was told. */
+    /** The leader last reported to the client. */
     private @Nullable NodeId toldLeader;
 
-    /** The cluster that the client was told. */
+    /** The cluster last reported to the client. */
     private ClusterId toldCluster = ClusterId.NONE;
 
     ServedClient(RaftNode node, ClientPortOptions options, EventPlaces eventPlaces, TransportLog log) {
@@ -102,7 +102,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
                         () -> {
                             if (replies == null && ctx.channel().isActive()) {
                                 ctx.fireExceptionCaught(new ProtocolViolationException(
-                                        "it has not said what it wants within " + ClientPort.GREETING_TIMEOUT));
+                                        "no handshake within " + ClientPort.GREETING_TIMEOUT));
                             }
                         },
                         ClientPort.GREETING_TIMEOUT.toNanos(),
@@ -166,7 +166,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
             if (hasNoLeader && hadNoLeader) {
                 List.copyOf(followed.values())
                         .forEach(events -> events.completeExceptionally(
-                                new NotLeaderException(node.id() + " knows no leader, and so no new events", null)));
+                                new NotLeaderException(node.id() + " has no leader and cannot serve events", null)));
             }
             hadNoLeader = hasNoLeader;
             if (ctx.channel().isActive()) {
@@ -213,7 +213,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The reply, or a failure in its place if the client does not read. On any thread. */
+    /** The reply, or a failure if the client has too many unread answers. On any thread. */
     private Frame unlessUnread(Kind request, Frame reply) {
         Frame sent = reply;
         if (unreadBytes.get() > MAX_UNREAD) {
@@ -229,7 +229,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     private CompletableFuture<Applied> propose(Bytes encoded) {
         SessionRequest request = SessionRequest.decode(encoded);
         if (request instanceof SessionRequest.Expire) {
-            throw new InvalidRequestException("only a leader ends the sessions of others");
+            throw new InvalidRequestException("only the leader may expire sessions");
         }
         if (right.compareTo(Right.WRITE) < 0) {
             throw new InvalidRequestException("the token of this client allows it to read, not to write");
@@ -237,13 +237,13 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         if (request instanceof SessionRequest.Apply apply) {
             node.sessions().check(apply.command());
         }
-        // Others have a fixed length. What a client appends to them must not reach the log.
+        // Other requests have a fixed length. Bytes that a client appends to them must not reach the log.
         return node.sessions().applyRequest(request instanceof SessionRequest.Apply ? encoded : request.encode());
     }
 
     /**
-     * Only the leader surely knows whether the cluster uses sessions. This server may be catching up, so the client
-     * must ask another one.
+     * Only the leader knows for certain whether the cluster uses sessions. This server may be catching up, so the
+     * client must ask another one.
      */
     private Throwable ofCommand(Throwable failure) {
         NodeStatus status = node.status();
@@ -297,7 +297,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         if (!eventPlaces.take(this)) {
             events.cancel(false);
             throw new OverloadedException(
-                    EventPlaces.PLACES + " requests wait for events of this server, and this client has its share");
+                    "too many pending event requests (server limit " + EventPlaces.PLACES + ") for this client");
         }
         followed.put(number, events);
         events.whenComplete((published, failure) -> target.accept(
@@ -308,16 +308,16 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
                                 published.get(0).index())));
     }
 
-    /** Another client needs the place of one of this client's requests for events. */
+    /** Fails one of this client's event requests, to free its slot for another client. */
     void loseEventPlace() {
         followed.values().stream()
                 .filter(events -> !events.isDone())
                 .findFirst()
                 .ifPresent(events -> events.completeExceptionally(
-                        new OverloadedException("other clients need places to wait for events of this server")));
+                        new OverloadedException("too many pending event requests: evicted for another client")));
     }
 
-    /** Sends replies, and before them the leader and the cluster if those are others than before. */
+    /** Sends replies, preceded by the leader and the cluster if they have changed. */
     private void send(Channel channel, List<Reply> batch) {
         List<Frame> frames = new ArrayList<>(batch.size() + 1);
         NodeStatus status = node.status();
@@ -345,7 +345,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         if (channel.isActive()) {
             Frame.write(channel, frames);
             readOrWait(channel);
-            // An empty buffer is written once those before it are.
+            // The write of an empty buffer completes after all earlier writes.
             var unused =
                     channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> unreadBytes.addAndGet(-bytes));
         } else {

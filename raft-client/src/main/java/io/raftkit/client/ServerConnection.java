@@ -36,8 +36,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's way to one server. It connects for the first call, and again for the next call after a failure. Runs on
- * the event loop, except {@link #add}.
+ * A client's connection to one server. It connects for the first call, and again for the next call after a failure.
+ * Runs on the event loop, except {@link #add}.
  */
 // A failed write or close, or a dropped timer, needs no handling: the connection has ended.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -63,7 +63,7 @@ final class ServerConnection {
     private long lastNumber;
     private int maxFrameBytes;
 
-    /** The present attempt to connect, or connection. */
+    /** The current connection or connection attempt. */
     private @Nullable Attempt attempt;
 
     private String lastFailure = "";
@@ -83,7 +83,7 @@ final class ServerConnection {
         return server;
     }
 
-    /** Whether the server last said that it belongs to another cluster than this client. */
+    /** Whether the server last reported that it belongs to another cluster than this client. */
     boolean isOfOtherCluster() {
         return isOfOtherCluster;
     }
@@ -120,7 +120,7 @@ final class ServerConnection {
         return lastFailure.isEmpty() || !isRecent ? Optional.empty() : Optional.of(server + ": " + lastFailure);
     }
 
-    /** The failure of a call after one of the connection. Names other servers that have failed as well. */
+    /** The exception for a call whose connection has failed. Names other servers that have failed as well. */
     private RaftException unreachable() {
         if (servers.isClosed()) {
             return Servers.stopped();
@@ -219,7 +219,7 @@ final class ServerConnection {
         }
     }
 
-    /** The client never talks to servers of two clusters. One without a cluster will say so when it has one. */
+    /** The client never talks to servers of two clusters. A server without a cluster reports it once it has one. */
     private void mustBelongTo(ClusterId cluster) {
         isOfOtherCluster = !servers.accepts(cluster);
         if (isOfOtherCluster) {

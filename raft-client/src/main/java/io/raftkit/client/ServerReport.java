@@ -17,10 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A server, as it describes itself.
+ * The status that a server reports.
  *
  * @param status its role and log, and the configuration that it knows
- * @param health what is wrong with it
+ * @param health its health, including any problem
  * @param connected the other members that it is connected to
  */
 public record ServerReport(NodeStatus status, NodeHealth health, List<NodeId> connected) {
@@ -69,7 +69,7 @@ public record ServerReport(NodeStatus status, NodeHealth health, List<NodeId> co
     /**
      * Reads the result of {@link #encode}.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the bytes are not a report
      */
     static ServerReport decode(Bytes encoded) {
         try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {

@@ -104,7 +104,7 @@ final class Servers {
                         + connections.stream().map(ServerConnection::server).toList()));
     }
 
-    /** The server at the other end of a connection names the leader; an empty text if it knows none. */
+    /** Records the leader that a server has reported; {@code id} is empty if the server knows none. */
     void leaderIs(String id) {
         for (int i = 0; i < connections.size(); i++) {
             ServerConnection connection = connections.get(i);
@@ -128,7 +128,7 @@ final class Servers {
             avoid(server);
         }
         if (!isClosed && connections.stream().allMatch(ServerConnection::isOfOtherCluster)) {
-            log.warn("all servers now belong to another cluster, perhaps after a recovery: this client ends");
+            log.warn("all servers now belong to another cluster, perhaps after a recovery: closing this client");
             close();
         }
     }
@@ -160,7 +160,7 @@ final class Servers {
                 .collect(Collectors.joining("; "));
     }
 
-    /** Whether there is memory for the call, which is then reserved until {@link #release}. */
+    /** Reserves memory for the call until {@link #release}; returns false if there is not enough. */
     boolean reserve(Call call) {
         if (pendingBytes.addAndGet(call.bytes()) > options.maxPendingBytes()) {
             release(call);
@@ -202,7 +202,7 @@ final class Servers {
         }
     }
 
-    /** Ends {@link #onClose}. */
+    /** Removes an action that was registered with {@link #onClose}. */
     void forget(Runnable action) {
         onClose.remove(action);
     }

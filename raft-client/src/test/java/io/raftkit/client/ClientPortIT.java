@@ -139,11 +139,11 @@ class ClientPortIT {
             for (int i = 1; i <= EventPlaces.PLACES + 1; i++) {
                 greedy.sendRequest(new Frame(Kind.EVENTS, i, 1_000_000, "", Bytes.EMPTY));
             }
-            assertThat(greedy.receiveReply().text()).contains("has its share"); // now it has all places
+            assertThat(greedy.receiveReply().text()).contains("for this client"); // now it has all slots
             CompletableFuture<List<Published>> events = other.events(0);
-            assertThat(greedy.receiveReply().text()).contains("other clients need places");
+            assertThat(greedy.receiveReply().text()).contains("evicted for another client");
             greedy.sendRequest(new Frame(Kind.EVENTS, 0, 1_000_000, "", Bytes.EMPTY));
-            assertThat(greedy.receiveReply().text()).contains("has its share");
+            assertThat(greedy.receiveReply().text()).contains("for this client");
             write(other, "a");
             assertThat(get(events).get(0).events()).containsExactly(Bytes.utf8("a"));
         }

@@ -8,11 +8,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This process stands for a leadership, on a thread of its own, until you close this or the {@link Coordination}. */
+/** Campaigns for a leadership on its own thread, until you close this candidacy or the {@link Coordination}. */
 public final class Candidacy implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
 
-    /** Before this process stands again, so that a task that fails at once does not keep the cluster busy. */
+    /**
+     * The pause before this process campaigns again, so that a task that fails at once does not keep the cluster busy.
+     */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Coordination coordination;
@@ -48,7 +50,7 @@ public final class Candidacy implements AutoCloseable {
                 standOnce();
             }
         } catch (NodeStoppedException | IllegalStateException e) { // the node or the coordination was closed
-            LOG.info("stands no more for {}: {}", name, e.getMessage());
+            LOG.info("stopped campaigning for {}: {}", name, e.getMessage());
         } finally {
             coordination.remove(this);
         }
@@ -61,11 +63,11 @@ public final class Candidacy implements AutoCloseable {
             } catch (NodeStoppedException e) {
                 throw e;
             } catch (RaftException e) {
-                LOG.info("stands again for {}, because: {}", name, e.getMessage());
+                LOG.info("campaigning again for {}: {}", name, e.getMessage());
             }
             closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            LOG.debug("no longer waits for {}", name); // if this is not closed, it stands again
+            LOG.debug("no longer waits for {}", name); // campaigns again unless closed
         }
     }
 
@@ -76,23 +78,26 @@ public final class Candidacy implements AutoCloseable {
             task.run(leadership);
         } catch (InterruptedException e) {
             LOG.debug("the task of {} was interrupted", name);
-        } catch (Exception | Error e) { // after an error, too, this process must stand again
+        } catch (Exception | Error e) { // this process must campaign again even after an Error
             LOG.warn("the task of {} has failed", name, e);
         } finally {
             leadership.onLoss(() -> {});
-            Thread.interrupted(); // it was meant for the task
+            Thread.interrupted(); // clears an interrupt that was meant for the task
             LOG.info("no longer leads {}", name);
         }
     }
 
-    /** Stands no more. Interrupts the task; the leadership passes on when that has ended. Does not wait for it. */
+    /**
+     * Stops campaigning and interrupts the task, without waiting for it. The leadership is released when the task has
+     * ended.
+     */
     @Override
     public void close() {
         closed.countDown();
         thread.interrupt();
     }
 
-    /** Waits for the end of the task, unless that is the caller. */
+    /** Waits for the task to end, unless the task itself is the caller. */
     void await(Duration most) {
         try {
             if (!Thread.currentThread().equals(thread)) {

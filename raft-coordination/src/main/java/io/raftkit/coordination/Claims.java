@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds the locks, semaphores and leaderships, and who waits for them. All are the same: a name with holders, at
- * most as many as the limit in a request says, and a queue.
+ * The holders and waiters of all locks, semaphores and leaderships. All three have the same structure: a name, its
+ * holders (at most the limit given in a request), and a queue.
  *
  * <pre>
  *   "lock/billing"      holders: 12#7 with token 1790000000000000      queue: 31#2, 12#9   (session#request)
@@ -27,13 +27,16 @@ import org.jspecify.annotations.Nullable;
  * recovered from a log that lagged, or from a backup, gives out greater tokens than the old one did.
  */
 final class Claims {
-    /** The answer to a request that waits, or was not patient. */
+    /** The answer to a request that is queued, or that got no permit and does not wait. */
     static final long NONE = 0;
 
     /** The answer to a request that is refused, because its session has too many. */
     static final long TOO_MANY = -1;
 
-    /** Requests of a session that hold or wait. It limits the state, so no later version may change it. */
+    /**
+     * The maximum number of granted and queued requests per session. It limits the state, so no later version may
+     * change it.
+     */
     static final int MAX_PER_SESSION = 100_000;
 
     private static final long MICROS_PER_MILLI = 1_000;
@@ -66,7 +69,7 @@ final class Claims {
         }
     }
 
-    /** Those in use, by name. */
+    /** The permits in use, by name. */
     private final Map<String, Permits> permits = new TreeMap<>();
 
     /** By session and request. */
@@ -75,7 +78,7 @@ final class Claims {
     private long lastToken;
 
     /**
-     * Grants a permit, or queues the request if it is patient. If the request is known, answers what has become of it.
+     * Grants a permit, or queues the request if it may wait. For a repeated request, returns its current state.
      *
      * @return the token, {@link #NONE} or {@link #TOO_MANY}
      */
@@ -108,7 +111,7 @@ final class Claims {
         free.holders.add(claim);
     }
 
-    /** Ends a request of the session, which holds a permit or waits, and grants the permit to the next. */
+    /** Removes a granted or queued request of the session, and grants the permit to the next waiter. */
     void release(ApplyContext context, long request) {
         TreeMap<Long, Claim> own = claims.get(context.session());
         Claim claim = own == null ? null : own.remove(request);
@@ -119,7 +122,7 @@ final class Claims {
         }
     }
 
-    /** Releases all that a session holds, and then grants it to others. */
+    /** Releases all permits of a session, and then grants them to waiters. */
     void sessionEnded(ApplyContext context, long session) {
         Map<Long, Claim> own = claims.remove(session);
         if (own != null) {

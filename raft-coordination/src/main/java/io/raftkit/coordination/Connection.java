@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session, and the permits that it holds or waits for. The first answer says whether a permit is free; if not, an
- * event names the request that gets it, and only that one wakes.
+ * One session, and the permits that it holds or waits for. The first answer says whether a permit is free; if not, a
+ * later event names the request that gets it, and wakes only that waiter.
  */
 final class Connection {
     private static final Duration MOMENT = Duration.ofMillis(1);
@@ -50,7 +50,7 @@ final class Connection {
             }
             if (claims.remove(request) != null) {
                 if (cause instanceof UndecidedException) {
-                    var unused = free(request); // the session goes on asking for it
+                    var unused = free(request); // the session keeps sending the request
                 }
                 refused.accept(cause);
             }
@@ -60,7 +60,7 @@ final class Connection {
             return held;
         }
 
-        /** The permit; null if it was known before. */
+        /** Returns the permit; null if the grant is already known. */
         synchronized @Nullable Held grant(long token) {
             if (held != null) {
                 return null;
@@ -76,7 +76,7 @@ final class Connection {
     private final AtomicLong requests = new AtomicLong();
     private final Map<Long, Claim> claims = new ConcurrentHashMap<>();
 
-    /** Those that the cluster has not confirmed yet, by request. */
+    /** Releases that the cluster has not confirmed yet, by request. */
     private final Map<Long, CompletableFuture<Void>> releases = new ConcurrentHashMap<>();
 
     private boolean isWatching;
@@ -101,7 +101,7 @@ final class Connection {
         return isEnded;
     }
 
-    /** Whether the cluster surely keeps what this session holds. */
+    /** Whether this session is certain to still hold its permits. */
     boolean isSure() {
         return !session.remaining().isZero();
     }
@@ -121,7 +121,7 @@ final class Connection {
         }
     }
 
-    /** Proposes a command that must not be left out: tries again while too many are pending. */
+    /** Proposes a command that must not be dropped: retries while too many are pending. */
     private CompletableFuture<Bytes> insist(Bytes command) {
         return propose(command, true).exceptionallyCompose(failure -> {
             if (!(Failures.cause(failure) instanceof OverloadedException)) {
@@ -141,9 +141,9 @@ final class Connection {
     }
 
     /**
-     * Completes {@code answer} with a permit. If it completes otherwise, this leaves the queue.
+     * Completes {@code answer} with a permit. If it completes in any other way, the request leaves the queue.
      *
-     * @param refused takes the reason if this session does not get one
+     * @param refused receives the reason if this session gets no permit
      */
     void acquire(Wanted wanted, CompletableFuture<Held> answer, Consumer<Throwable> refused) {
         Claim claim = new Claim(answer, refused);
@@ -194,9 +194,7 @@ final class Connection {
         }
     }
 
-    /**
-     * Any answer proves that the session still lives, and holds what it held. If it has ended, the failure says why.
-     */
+    /** Any answer proves that the session is open and keeps its permits. If it has ended, the failure says why. */
     private void renewFor(Claim claim, long token) {
         var unused = insist(NOTHING).whenComplete((done, failure) -> {
             if (failure == null) {
@@ -244,7 +242,7 @@ final class Connection {
         return freed;
     }
 
-    /** Announces the loss of permits as soon as the session may have ended. */
+    /** Reports the permits as lost as soon as the session may have ended. */
     private synchronized void watch(Duration time) {
         if (!isWatching) {
             isWatching = true;
@@ -280,8 +278,8 @@ final class Connection {
     }
 
     /**
-     * Releases all permits, and fails the requests that wait. Completes when others can have what this process held,
-     * also what it has released before, and none of its requests is left in a queue.
+     * Releases all permits, and fails the requests that wait. Completes when all permits of this process are free,
+     * including those released earlier, and none of its requests is queued.
      */
     CompletableFuture<Void> releaseAll() {
         held().forEach(Held::close);

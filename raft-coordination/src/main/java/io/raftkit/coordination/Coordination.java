@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Locks, leadership, semaphores, counters and maps for the processes of an application. Nothing else must run: the
- * processes themselves are the cluster.
+ * Locks, leadership, semaphores, counters and maps for the processes of an application. No separate service is needed:
+ * the processes themselves form the cluster.
  *
  * <pre>{@code
  * Coordination coordination = Coordination.start(
@@ -46,8 +46,9 @@ import org.slf4j.LoggerFactory;
  * long number = coordination.counter("orders").incrementAndGet();
  * }</pre>
  *
- * <p>What this process holds belongs to its session. If the cluster hears nothing from the process for the session
- * timeout, the session ends, and all it held is released in one step. A new session begins with the next request.
+ * <p>The locks, permits and leaderships of this process belong to its session. If the cluster hears nothing from the
+ * process for the session timeout, the session ends, and all of them are released in one step. A new session begins
+ * with the next request.
  *
  * <p>One object is enough for a process. All methods may be called from any thread. Futures complete on the thread that
  * applies commands: do not wait for this cluster in a stage that depends on them.
@@ -58,7 +59,7 @@ public final class Coordination implements AutoCloseable {
     private static final Duration LONGEST_SESSION_TIMEOUT = Duration.ofHours(1);
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-    /** How long {@link #close} waits until others can have what this process held. */
+    /** How long {@link #close} waits for the permits of this process to be released. */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
@@ -69,7 +70,7 @@ public final class Coordination implements AutoCloseable {
     private final Expiry expiry;
     private final Set<Candidacy> candidacies = ConcurrentHashMap.newKeySet();
 
-    /** Those of listeners. */
+    /** The subscriptions of map listeners. */
     private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
 
     // Guarded by this object.
@@ -84,7 +85,7 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Starts a node of a cluster that only coordinates, and coordinates by it. Closing this also stops the node.
+     * Starts a node of a cluster that is used only for coordination. Closing the result also stops the node.
      *
      * <pre>{@code
      * Coordination coordination = Coordination.start(
@@ -94,7 +95,7 @@ public final class Coordination implements AutoCloseable {
      * <p>For other settings, or a state machine of your own in the same cluster, build the node yourself and call
      * {@link #on}.
      *
-     * @param directory for the log and the snapshots; keep it, because it makes this server the member that it is
+     * @param directory for the log and the snapshots; keep it, because it holds this member's identity
      * @param transport {@code NettyTransport.tls(..)}, or {@code plainText()} in a trusted network
      * @param self the id of this node
      * @param members all nodes, this one included; the same on each
@@ -121,7 +122,7 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Coordinates by a cluster, with a session timeout of 10 s.
+     * Uses an existing cluster, with a session timeout of 10 s.
      *
      * @param access a node or client of the cluster; {@code node.machine(name)} if the state machine has a name
      */
@@ -130,7 +131,7 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Coordinates by a cluster.
+     * Uses an existing cluster.
      *
      * @param sessionTimeout how long locks stay held after their process was killed or disconnected; 3 s to 1 hour. A
      *     process that pauses for longer loses them
@@ -153,22 +154,23 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * A semaphore: a lock that up to {@code permits} share. All processes should name the same number. While they do
-     * not, each gets a permit only if fewer are held than it names.
+     * A semaphore: a lock that up to {@code permits} share. All processes should pass the same number. If they differ,
+     * a process gets a permit only while fewer are held than the number it passed.
      */
     public FencedLock semaphore(String name, int permits) {
         return new FencedLock(this, "semaphore/" + Messages.checkName(name), permits, "");
     }
 
-    /** An office that one process holds at a time. */
+    /** A leader election: one process leads at a time. */
     public Leadership leadership(String name) {
         return leadership(name, "");
     }
 
     /**
-     * An office that one process holds at a time.
+     * A leader election: one process leads at a time.
      *
-     * @param self tells others who leads, for instance the address of this process; up to 1,000 characters
+     * @param self identifies this process to others while it leads, for instance the address of this process; up to
+     *     1,000 characters
      */
     public Leadership leadership(String name, String self) {
         String resource = "leadership/" + Messages.checkName(name);
@@ -250,7 +252,7 @@ public final class Coordination implements AutoCloseable {
         });
     }
 
-    /** Whether the cluster may answer later. The failed attempt to reach it took time, so nothing spins. */
+    /** Whether the cluster may answer later. The failed attempt to reach it took time, so a retry is no busy loop. */
     private static boolean isTemporary(Throwable failure) {
         return failure instanceof RaftException e
                 && e.retry() != RaftException.Retry.NEVER
@@ -289,7 +291,7 @@ public final class Coordination implements AutoCloseable {
         candidacies.remove(candidacy);
     }
 
-    /** Closes a follower with this, unless it is closed before. */
+    /** Registers a subscription, so that {@link #close} closes it if it is still open. */
     ReplicatedMap.Subscription subscribe(Follower follower) {
         followers.add(follower);
         return () -> {
@@ -305,14 +307,14 @@ public final class Coordination implements AutoCloseable {
     @Override
     public void close() {
         candidacies.forEach(Candidacy::close);
-        boolean isInterrupted = Thread.interrupted(); // put off: tasks of leaders may still work
+        boolean isInterrupted = Thread.interrupted(); // deferred: leader tasks may still run
         candidacies.forEach(candidacy -> candidacy.await(sessionTimeout));
         try {
             closeAsync().get(RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("others wait for the session timeout, because nothing could be released now: {}", e.toString());
+            LOG.info("could not release the permits; they expire with the session: {}", e.toString());
         }
         stop.run();
         if (isInterrupted) {

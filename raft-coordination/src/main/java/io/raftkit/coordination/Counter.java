@@ -3,7 +3,8 @@ package io.raftkit.coordination;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A number for all processes of a cluster, 0 at first. Each change is applied once, however often it must be sent.
+ * A counter that all processes of a cluster share, initially 0. Each change is applied once, however often it must be
+ * sent.
  *
  * <p>The methods wait until the cluster has answered, for up to ten seconds, and fail with a {@code RaftException}. Its
  * {@code retry()} says whether the number may have changed. After {@code UndecidedException}, it may also change later.

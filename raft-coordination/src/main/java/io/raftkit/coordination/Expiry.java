@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has entries of maps removed when they expire. The log only has a time when something is written to it. So the
- * processes that use such entries propose a command when the next one is due, and before they return one: each of them
- * at most once a second.
+ * Triggers the removal of expired map entries. Log time advances only when an entry is appended. A process that uses
+ * expiring entries therefore proposes a command when the next one is due, and before it returns one. Each process does
+ * so at most once a second.
  */
 final class Expiry {
     private static final Duration PRECISION = Duration.ofSeconds(1);
@@ -44,7 +44,7 @@ final class Expiry {
         });
     }
 
-    /** An entry may expire after this time. */
+    /** Schedules a removal, because an entry may expire after this time. */
     void later(Duration time) {
         Duration delay = time.compareTo(PRECISION) < 0 ? PRECISION : time;
         Long at = link.nanoTime() + delay.toNanos();

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** What futures fail with, and waiting for them. */
+/** Waits for futures and unwraps their failures. */
 final class Failures {
     private Failures() {}
 
@@ -14,7 +14,7 @@ final class Failures {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    /** Waits for a result. If the thread is interrupted, it stays so, and the answer is cancelled. */
+    /** Waits for a result. If the thread is interrupted, its interrupt flag stays set and the future is cancelled. */
     static <T> T await(CompletableFuture<T> answer) {
         try {
             return answer.get();

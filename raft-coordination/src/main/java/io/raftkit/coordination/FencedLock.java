@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
  * }
  * }</pre>
  *
- * <p>Those who wait get it in the order in which they asked. It belongs to the {@link Held}, not to a thread, and is
- * not reentrant: a process that acquires it twice waits for itself.
+ * <p>Waiters get the lock in the order of their requests. It belongs to the {@link Held}, not to a thread, and is not
+ * reentrant: a process that acquires it twice waits for itself.
  *
  * <p>{@code acquire} waits as long as the cluster cannot be reached. If this process loses its session meanwhile, it
  * goes to the end of the queue.
@@ -31,7 +31,7 @@ public final class FencedLock {
 
     FencedLock(Coordination coordination, String name, int permits, String label) {
         if (permits < 1) {
-            throw new IllegalArgumentException("a semaphore must have a permit or more, not " + permits);
+            throw new IllegalArgumentException("a semaphore needs at least one permit, not " + permits);
         }
         this.coordination = coordination;
         this.name = name;
@@ -39,7 +39,7 @@ public final class FencedLock {
         this.label = label;
     }
 
-    /** Waits for it, however long that takes. */
+    /** Acquires the lock, waiting without a timeout. */
     public Held acquire() throws InterruptedException {
         CompletableFuture<Held> answer = acquireAsync();
         try {
@@ -53,9 +53,9 @@ public final class FencedLock {
     }
 
     /**
-     * Waits for it.
+     * Acquires the lock, waiting up to {@code timeout}.
      *
-     * @throws TimeoutException if this process has not got it in time; then it no longer waits for it
+     * @throws TimeoutException if the lock was not acquired in time; the request then leaves the queue
      */
     public Held acquire(Duration timeout) throws InterruptedException, TimeoutException {
         long nanos = TimeUnit.NANOSECONDS.convert(timeout); // 292 years at most
@@ -67,7 +67,7 @@ public final class FencedLock {
             throw e;
         } catch (TimeoutException e) {
             giveBack(answer);
-            throw new TimeoutException("this process has not got " + name + " within " + timeout);
+            throw new TimeoutException("could not acquire " + name + " within " + timeout);
         } catch (ExecutionException e) {
             throw Failures.unchecked(e.getCause());
         }
@@ -80,9 +80,9 @@ public final class FencedLock {
     }
 
     /**
-     * Takes it if it is free and has no queue.
+     * Acquires the lock if it is free and has no waiters.
      *
-     * @throws io.raftkit.error.RaftException if there is no leader for ten seconds; then this process has not got it
+     * @throws io.raftkit.error.RaftException if there is no leader for ten seconds; the lock is then not acquired
      */
     public Optional<Held> tryAcquire() {
         CompletableFuture<Optional<Held>> answer = tryAcquireAsync();
@@ -90,7 +90,7 @@ public final class FencedLock {
             return Failures.await(answer);
         } catch (OutcomeUnknownException e) {
             if (!answer.isCompletedExceptionally()) {
-                answer.join().ifPresent(Held::close); // it came when the thread was interrupted
+                answer.join().ifPresent(Held::close); // granted just as the thread was interrupted
             }
             throw e;
         }

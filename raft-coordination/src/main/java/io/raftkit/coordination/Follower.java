@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the events of the state machine. If it has missed some, it reads the state and goes on from there. */
+/** Follows the events of the state machine. After missing events, it reads the state and continues from there. */
 final class Follower {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
     private static final Duration DELAY = Duration.ofMillis(200);
@@ -27,11 +27,11 @@ final class Follower {
     private volatile boolean isClosed;
 
     /**
-     * Follows nothing yet.
+     * Creates a subscription that is not started yet.
      *
      * @param query asks for the part of the state that the events change
-     * @param state takes the answer
-     * @param event takes each event after it
+     * @param state receives the answer
+     * @param event receives each later event
      */
     Follower(RaftAccess access, Bytes query, Consumer<Bytes> state, Consumer<Bytes> event) {
         this.access = access;
@@ -80,7 +80,7 @@ final class Follower {
         }
     }
 
-    /** Calls a listener. One that fails must not miss what comes next. */
+    /** Calls a listener. A listener that throws still gets later events. */
     static void tell(Runnable listener) {
         try {
             listener.run();

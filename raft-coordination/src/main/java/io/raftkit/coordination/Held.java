@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A lock, a permit of a semaphore, or the leadership, held by this process until it is closed or lost.
  *
- * <p>It is lost when the cluster has heard nothing from this process for the session timeout. This process announces
- * the loss earlier than the cluster grants the lock to others, as long as it runs and its clocks do. Pass the {@link
- * #token} to what you protect: only that is safe at any time.
+ * <p>It is lost when the cluster has heard nothing from this process for the session timeout. This process reports the
+ * loss before the cluster grants the lock to another one, provided that the process and its clocks keep running. Pass
+ * the {@link #token} to the protected resource: only that is always safe.
  */
 public final class Held implements AutoCloseable {
     private final Connection connection;
@@ -34,9 +34,9 @@ public final class Held implements AutoCloseable {
     }
 
     /**
-     * Whether this process surely still holds it. Once false, it stays so. Ask it before each step that others must not
-     * repeat. It costs no message, and relies on the clocks of this machine: it is wrong if the whole machine was
-     * paused without noticing it, and it says nothing of the moment after.
+     * Whether this process is certain to still hold the lock. Once false, it stays false. Call it before each step that
+     * others must not repeat. It sends no message and relies on this machine's clocks, so it is wrong if the whole
+     * machine was paused and its clocks missed the pause. The lock may be lost right after the call.
      */
     public boolean isSurelyMine() {
         if (!connection.isSure()) {
@@ -47,12 +47,12 @@ public final class Held implements AutoCloseable {
         }
     }
 
-    /** Completes when it is lost, but not when you close it. Callbacks run on the common pool. */
+    /** Completes when the lock is lost, but not when you close it. Callbacks run on the common pool. */
     public CompletableFuture<Void> lost() {
         return lost.copy();
     }
 
-    /** Runs a short action when it is lost, or at once if it was. */
+    /** Runs a short action when the lock is lost, or at once if it was. */
     synchronized void onLoss(Runnable action) {
         onLoss = action;
         if (isOver) {
@@ -60,7 +60,7 @@ public final class Held implements AutoCloseable {
         }
     }
 
-    /** It may be granted to others from now on. Frees it, in case the session still lives. */
+    /** Marks the lock as lost: others may get it from now on. Also releases it, in case the session is still open. */
     void lose() {
         synchronized (this) {
             if (isOver) {
@@ -73,7 +73,7 @@ public final class Held implements AutoCloseable {
         lost.completeAsync(() -> null);
     }
 
-    /** Releases it, and completes when others can have it. */
+    /** Releases the lock, and completes when others can acquire it. */
     public CompletableFuture<Void> release() {
         synchronized (this) {
             isOver = true;
@@ -81,7 +81,7 @@ public final class Held implements AutoCloseable {
         return connection.release(request);
     }
 
-    /** Releases it, without waiting for the cluster. */
+    /** Releases the lock without waiting for the cluster. */
     @Override
     public void close() {
         var unused = release();

@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
  * });
  * }</pre>
  *
- * <p>To lead without a task, use {@link #lock}: a leader is who holds it.
+ * <p>To lead without a task, use {@link #lock}: its holder is the leader.
  */
 public final class Leadership {
-    /** What a leader does. */
+    /** The task that the leader runs. */
     @FunctionalInterface
     public interface Task {
         /**
@@ -35,7 +35,7 @@ public final class Leadership {
     /**
      * The process that leads.
      *
-     * @param self what it said of itself, see {@link Coordination#leadership(String, String)}
+     * @param self the leader's label, see {@link Coordination#leadership(String, String)}
      * @param token its fencing token
      */
     public record Leader(String self, long token) {}
@@ -53,10 +53,10 @@ public final class Leadership {
     }
 
     /**
-     * Stands for election, and runs the task each time this process leads. After the task has ended, this process
-     * stands again.
+     * Campaigns for the leadership, and runs the task each time this process leads. After the task has ended, this
+     * process campaigns again.
      *
-     * @return close it to stand no more
+     * @return the candidacy; close it to stop campaigning
      * @throws IllegalStateException if the node was never started, or the {@link Coordination} is closed
      */
     public Candidacy whileLeading(Task task) {
@@ -68,7 +68,7 @@ public final class Leadership {
         return lock;
     }
 
-    /** Who leads now. It may have lost the leadership when you get the answer. */
+    /** The current leader. It may have lost the leadership when you get the answer. */
     public Optional<Leader> leader() {
         return Failures.await(leaderAsync());
     }

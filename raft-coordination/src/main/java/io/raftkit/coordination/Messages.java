@@ -123,7 +123,7 @@ final class Messages {
         return encode(QUERY_MAP, target -> target.writeUTF(map));
     }
 
-    /** An entry of a map has another value, or none. */
+    /** The event for a map entry that was changed or removed. */
     static Bytes changed(Maps.Key key, Maps.@Nullable Value value) {
         return encode(CHANGED, target -> {
             writeKey(target, key);
@@ -139,7 +139,7 @@ final class Messages {
         target.writeUTF(key.name());
     }
 
-    /** A request that has waited got its permit. */
+    /** The event for a queued request that was granted. */
     static Bytes granted(long session, long request, long token) {
         return encode(GRANTED, target -> {
             target.writeLong(session);

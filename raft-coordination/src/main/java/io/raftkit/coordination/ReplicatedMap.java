@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the values
  */
 public final class ReplicatedMap<V> {
-    /** Learns of changes. */
+    /** Receives changes. */
     @FunctionalInterface
     public interface Listener<V> {
         /**
-         * A key has another value. Called in the order of the changes, one at a time. It must not block. If this
-         * process has missed changes, it learns only the latest of each key.
+         * The value of a key has changed. Called in the order of the changes, one at a time. It must not block. If this
+         * process has missed changes, it receives only the latest value of each key.
          *
          * @param value empty if the key was removed or has expired
          */
@@ -149,7 +149,7 @@ public final class ReplicatedMap<V> {
     /** Like {@link #put(String, Object, Duration)}. */
     public CompletableFuture<Optional<V>> putAsync(String key, V value, Duration lifetime) {
         if (lifetime.compareTo(SHORTEST_LIFETIME) < 0 || lifetime.compareTo(LONGEST_LIFETIME) > 0) {
-            throw new IllegalArgumentException("a value must live for 1 ms to 100 years, not " + lifetime);
+            throw new IllegalArgumentException("the lifetime must be 1 ms to 100 years, not " + lifetime);
         }
         return write(Messages.ALWAYS, key, Bytes.EMPTY, codec.encode(value), lifetime.toMillis())
                 .thenApply(written -> {
@@ -185,7 +185,7 @@ public final class ReplicatedMap<V> {
                 .thenApply(answer -> new Written<>(answer.at(0) == 1, value(answer.slice(1))));
     }
 
-    /** Tells a listener all present values, and then each change. */
+    /** Passes all current values to a listener, and then each change. */
     public Subscription listen(Listener<V> listener) {
         Copy copy = new Copy(listener);
         Follower follower =
@@ -195,7 +195,7 @@ public final class ReplicatedMap<V> {
         return coordination.subscribe(follower);
     }
 
-    /** What a listener knows of the map. */
+    /** The map's content as last reported to a listener. */
     private final class Copy {
         private final Listener<V> listener;
         private Map<String, Maps.Value> known = new TreeMap<>();
@@ -238,7 +238,7 @@ public final class ReplicatedMap<V> {
             }
             known.put(key, value);
             if (value.expiresAt() > 0) {
-                coordination.expiry().later(Duration.ZERO); // the answer says when
+                coordination.expiry().later(Duration.ZERO); // the result is the time until the next expiry
             }
             tell(key, value);
         }

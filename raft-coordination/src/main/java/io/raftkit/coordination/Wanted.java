@@ -1,11 +1,11 @@
 package io.raftkit.coordination;
 
 /**
- * What a process asks for: one of the permits of a lock, semaphore or leadership.
+ * A request for one permit of a lock, semaphore or leadership.
  *
  * @param name the kind and the name, for instance {@code lock/billing}
  * @param limit how many may hold it at a time
- * @param isPatient whether to wait for it
- * @param label tells others who holds it
+ * @param isPatient whether to queue the request if no permit is free
+ * @param label identifies the holder to other processes
  */
 record Wanted(String name, int limit, boolean isPatient, String label) {}

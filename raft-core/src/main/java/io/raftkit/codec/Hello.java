@@ -16,7 +16,7 @@ import io.raftkit.model.NodeId;
  * @param to the server that the sender wants to reach
  * @param incarnation the sender's incarnation
  * @param isBulk whether this connection carries pieces of snapshots; a second connection carries all other messages
- * @param clientAddress where the sender serves its own clients; empty if it has not said so
+ * @param clientAddress where the sender serves its own clients; empty if it is not announced
  */
 public record Hello(
         Versions versions,

@@ -3,22 +3,22 @@ package io.raftkit.consensus;
 import io.raftkit.model.ClockReading;
 
 /**
- * The time that a leader gives to commands: its wall clock, without the jumps. Two limits move on with the monotonic
- * clock:
+ * The timestamps that a leader assigns to commands: its wall clock, with jumps smoothed out. Two limits advance with
+ * the monotonic clock:
  *
  * <pre>
  *   ceiling   what the wall clock can show, going on from the latest time known here at up to twice the normal speed
  *   floor     the latest timestamp in the log, going on at nine tenths of the normal speed
  * </pre>
  *
- * <p>So a wall clock that is ahead for a minute moves the time of commands by no more than a minute, and when it is put
- * right, that time goes on. After the start of a server, the first reading counts as it is, because nothing tells a
- * wrong clock from a long outage.
+ * <p>So a wall clock that is ahead for a minute moves the time of commands by no more than a minute, and that time
+ * keeps advancing after the clock is corrected. The first reading after a server starts is used unchanged, because a
+ * wrong clock cannot be distinguished from a long outage.
  */
 final class CommandClock {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
-    /** In nanoseconds since 1970, as the others. 0 until the wall clock is read. */
+    /** In nanoseconds since 1970, like the other fields. 0 until the wall clock is read. */
     private long wallClock;
 
     private long ceiling;

@@ -142,7 +142,7 @@ public sealed interface Effect {
         OVERLOADED,
         /** The leader is transferring leadership. */
         TRANSFERRING,
-        /** Not all members understand requests of sessions. */
+        /** Not all members support session requests. */
         UNSUPPORTED
     }
 

@@ -285,7 +285,7 @@ final class Follower extends Role {
     }
 
     /**
-     * Refuses requests of sessions until the cluster uses sessions: a leader of an older version would take them for
+     * Refuses requests of sessions until the cluster uses sessions: a leader of an older version would treat them as
      * commands. The next responses to the leader ask it to use them.
      */
     private List<Proposal> withoutUnknownSessions(List<Proposal> proposals) {

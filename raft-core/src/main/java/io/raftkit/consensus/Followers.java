@@ -72,7 +72,7 @@ final class Followers {
         });
     }
 
-    /** What all members have said that they understand; those that have said nothing understand what is in use. */
+    /** The highest levels that all members support. A member that has not reported counts with the levels in use. */
     Levels understoodByAll() {
         Levels lowest = server.levels;
         for (Map.Entry<NodeId, Progress> follower : progress.entrySet()) {
@@ -207,8 +207,8 @@ final class Followers {
     }
 
     /**
-     * Whether this refusal proves that the follower's disk has gone back in time, for instance to an older image. The
-     * first refusal of an acknowledged entry may be a late one, and begins a round to ask again.
+     * Whether this refusal proves that the follower's disk was rolled back, for instance to an older image. The first
+     * refusal of an acknowledged entry may be a delayed message, so it only starts a round that asks again.
      */
     boolean hasLostEntries(Progress follower, Message.AppendEntriesResponse response) {
         if (response.success() || !follower.isContradiction(response.previousIndex())) {

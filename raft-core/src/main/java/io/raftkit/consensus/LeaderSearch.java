@@ -15,7 +15,7 @@ final class LeaderSearch {
 
     private int timeouts;
 
-    /** Of the newest configuration that a member has named in this search. */
+    /** The index of the newest configuration that a member has reported in this search. */
     private long newestIndex;
 
     /** Called whenever the server has not heard from a leader for an election timeout. */

@@ -100,8 +100,8 @@ final class LeadershipTransfer {
     }
 
     /**
-     * A reachable voter with a higher priority than this leader, or with any if this leader is behind. It may lack
-     * uncommitted entries: under load, every follower lacks some.
+     * A reachable voter with a higher priority than this leader, or with any priority if this leader is behind. It may
+     * lack uncommitted entries: under load, every follower lacks some.
      */
     private Optional<NodeId> preferred() {
         return server.quorum().voters().stream()

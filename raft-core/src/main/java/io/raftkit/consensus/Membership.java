@@ -276,8 +276,8 @@ final class Membership {
     }
 
     /**
-     * Takes the vote of a member that no longer has the entry {@code acknowledged}: it has also forgotten votes. The
-     * configuration gets an incarnation for it that no server has. So nothing counts that it sends, until it is
+     * Revokes the vote of a member that no longer has the entry {@code acknowledged}, because it has also lost its
+     * votes. The configuration assigns it an incarnation that no server has, so its messages do not count until it is
      * re-added with an empty disk. The acknowledgements of other members did not count, so those start again.
      */
     void lostEntries(NodeId id, long acknowledged) {
@@ -334,7 +334,7 @@ final class Membership {
     /**
      * Makes sure that the cluster may use a feature, and replicates the new level if it has not done so before.
      *
-     * @return whether it may: every member understands the feature, and no other change is under way
+     * @return whether it may: every member supports the feature, and no other change is under way
      */
     boolean use(int feature) {
         Levels inUse = server.configuration().levels();
@@ -348,7 +348,7 @@ final class Membership {
         return isUnderstood && server.configuration().levels().features() >= feature;
     }
 
-    /** Replicates the version of the applications when all members have declared a higher one and understand levels. */
+    /** Replicates the version of the applications when all members have declared a higher one and support levels. */
     private void raiseApplicationVersion() {
         Levels understood = followers.understoodByAll();
         boolean isHigher =

@@ -120,7 +120,7 @@ public sealed interface Message {
      * @param previousIndex the request's, which identifies the request that a refusal answers
      * @param sender the follower's incarnation
      * @param address the follower's address if the configuration in its log names another; else empty
-     * @param levels what the follower understands, if that is more than its cluster uses; else none
+     * @param levels the levels that the follower supports, if they are higher than those in use; else none
      * @param wantsSessions whether a client of the follower needs sessions, which the cluster does not use yet
      * @param isBehind whether the follower's state machine is far behind its log, so that it should not lead
      * @param diskMicros how long the response has waited for the follower's disk, in microseconds, for metrics
@@ -310,7 +310,7 @@ public sealed interface Message {
         TOO_LONG,
         /** Committed and applied, but no message can carry the result. */
         RESULT_TOO_LONG,
-        /** Never appended: not all members understand the kind of command. */
+        /** Never appended: not all members support the kind of command. */
         UNSUPPORTED,
         /** A change without effect: the configuration has changed since, or another change is under way. */
         CONFLICT,
@@ -411,9 +411,9 @@ public sealed interface Message {
      * @param applicant the server
      * @param proof shows the members that it may join, see {@code Admission}; may be empty
      * @param refusal why a member refuses; empty in a request
-     * @param levels what the server understands
-     * @param returns whether the server asks only to take its place again, as a member that has lost its data: if it is
-     *     no longer a member, it is not added
+     * @param levels the levels that the server supports
+     * @param returns whether the server asks only to be re-added, as a member that has lost its data: if it is no
+     *     longer a member, it is not added
      */
     record Join(Member applicant, Levels levels, Bytes proof, String refusal, boolean returns) implements Message {
         /** A request of a new server, without a proof. */

@@ -74,7 +74,7 @@ final class Newcomer extends Role {
     private long introduceAt;
     private boolean hasLostData;
 
-    /** Since this server knows that it has lost its data. */
+    /** Counted since this server detected that it has lost its data. */
     private int introductions;
 
     private Newcomer(Server server, List<Endpoint> members, Message.@Nullable Join request) {
@@ -146,7 +146,7 @@ final class Newcomer extends Role {
         return bootstrapIfAllAgree();
     }
 
-    /** Asks one member after the other to take its place again: each passes the request on to the leader. */
+    /** Sends a request to be re-added to each member in turn. The member forwards it to the leader. */
     private void askToReturn() {
         List<NodeId> others = members.stream()
                 .map(Endpoint::id)
@@ -164,8 +164,8 @@ final class Newcomer extends Role {
     }
 
     /**
-     * A server that wants to join goes on asking, even if a cluster knows another incarnation of it. That may be a
-     * former cluster, from which the one to join was recovered. A leader that knows the server does not add it twice.
+     * A server that wants to join keeps asking, even if a cluster knows another incarnation of it. That may be a former
+     * cluster, from which the one to join was recovered. A leader that knows the server does not add it twice.
      */
     private void introduceTo(NodeId peer) {
         if (request == null || hasLostData) {
@@ -232,7 +232,7 @@ final class Newcomer extends Role {
         }
     }
 
-    /** Reports when the list of another member differs in another way than before, or no longer. */
+    /** Reports when the differences from another member's list change or disappear. */
     private void compare(NodeId from, List<Endpoint> theirs) {
         List<String> found = theirs.isEmpty() ? List.of() : differences(from, theirs);
         if (!found.equals(differences.getOrDefault(from, List.of()))) {

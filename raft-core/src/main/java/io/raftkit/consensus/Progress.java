@@ -41,10 +41,10 @@ final class Progress {
     /** The last round of heartbeats that the follower has answered. */
     private long round;
 
-    /** What the follower has last said that it understands. It may have restarted with an older version. */
+    /** The supported levels that the follower last reported. It may have restarted with an older version. */
     private Levels levels = Levels.NONE;
 
-    /** Whether the follower has last said that its state machine is far behind its log. */
+    /** Whether the follower last reported that its state machine is far behind its log. */
     boolean isBehind;
 
     /** The round since which a refusal of an entry up to {@code doubtedIndex} proves that the follower lost it. */

@@ -123,8 +123,8 @@ public final class RaftCore {
     }
 
     /**
-     * Who a server is follows from its log alone. The members that the user names say only where others may be found:
-     * all of them may have moved or left since the list was written.
+     * Only the log determines a server's identity. The configured members are only hints for finding the others: all of
+     * them may have moved or left since the list was written.
      */
     private static void checkIdentity(Server server, RecoveredState state) {
         if (!server.isBootstrapped()) {
@@ -149,7 +149,7 @@ public final class RaftCore {
      * Handles an input.
      *
      * @param now the clocks; the monotonic one does not go back
-     * @return what the driver must do, in this order
+     * @return the effects that the driver must perform, in this order
      */
     public List<Effect> step(Input input, ClockReading now) {
         server.now(now);
@@ -279,7 +279,10 @@ public final class RaftCore {
         return server.durableIndex();
     }
 
-    /** Sets whether the state machine is far behind the log. Another server should lead then, if one is not. */
+    /**
+     * Sets whether the state machine is far behind the log. Another server should lead then, if there is one that is
+     * not behind.
+     */
     public void setBehind(boolean isBehind) {
         server.isBehind = isBehind;
     }

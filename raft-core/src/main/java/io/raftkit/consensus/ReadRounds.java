@@ -72,7 +72,7 @@ final class ReadRounds {
         return isAsked ? Long.MAX_VALUE : waiting.getFirst().begunAt() + PATIENCE_NANOS;
     }
 
-    /** When the next round must begin at the latest, or all members be asked, in nanoseconds. */
+    /** The deadline for starting the next round or asking all members, in nanoseconds. */
     long deadline() {
         return Math.min(next.isEmpty() ? Long.MAX_VALUE : nextAt, overdueAt());
     }

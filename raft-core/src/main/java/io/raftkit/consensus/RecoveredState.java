@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param joinAs if this server is to join an existing cluster, whether with a vote; {@code members} are then the
  *     servers to ask. Null for a member of a new cluster
  * @param address where others reach this server, to be recorded by the leader; empty if that is not known
- * @param levels what this server understands
+ * @param levels the levels that this server supports
  */
 public record RecoveredState(
         RecoveredLog log,

@@ -43,7 +43,10 @@ final class Server {
 
     final Successors successors = new Successors();
 
-    /** Whether the state machine is far behind the log. Such a server still campaigns: no other may have its log. */
+    /**
+     * Whether the state machine is far behind the log. Such a server still campaigns: it may be the only one with an
+     * up-to-date log.
+     */
     boolean isBehind;
 
     private final Configurations configurations = new Configurations();
@@ -75,14 +78,14 @@ final class Server {
     /** Whether that configuration makes this server a voter. */
     private boolean isAdmittedVoter;
 
-    /** What this server understands. */
+    /** The levels that this server supports. */
     final Levels levels;
 
     private boolean wantsSessions;
 
     final LeaderSearch search = new LeaderSearch();
 
-    /** Where others reach this server; empty once a committed configuration has named this address. */
+    /** This server's address; empty once a committed configuration has named this address. */
     private String address;
 
     Server(NodeId self, RaftConfig config, RecoveredState state, RandomGenerator random, long now) {
@@ -186,7 +189,7 @@ final class Server {
         return wantsSessions;
     }
 
-    /** What this server understands, if the cluster does not use all of it yet. */
+    /** The levels that this server supports, if the cluster does not use all of them yet. */
     Levels unusedLevels() {
         return configuration().levels().covers(levels) ? Levels.NONE : levels;
     }

@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The preferred members to which this server has handed over, kept over its terms. A member that only the
- * leader can reach never wins the election that it is asked to start. If every new leader asked it at once, elections
- * would never end.
+ * Exponential backoff for leadership transfers to preferred members, kept across terms. A member that only the leader
+ * can reach never wins the election that it is asked to start. If every new leader asked it at once, elections would
+ * never end.
  */
 final class Successors {
     /** Election timeouts until a member is asked again; twice as many after each further failure. */

@@ -23,7 +23,7 @@ public final class UndecidedException extends RaftException {
     }
 
     /**
-     * What {@code Session.ask} needs, and you can store it. It contains the command, and those before it in its session
+     * The handle for {@code Session.ask}. You can store it. It contains the command, and those before it in its session
      * that are undecided as well.
      */
     public Bytes handle() {

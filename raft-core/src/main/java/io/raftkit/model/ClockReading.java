@@ -10,20 +10,20 @@ import java.util.concurrent.TimeUnit;
  * @param wallClockMillis the wall clock, in milliseconds since 1970; 0 if it is unknown
  */
 public record ClockReading(long nanos, long wallClockMillis) {
-    /** The time since another reading that is not known. */
+    /** The result of {@link #nanosSince} if the elapsed time is unknown. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
     /** Both readings of the wall clock are rounded down. */
     private static final long PRECISION = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** Clocks that run at slightly different speeds may differ by this part of the time. */
+    /** Clocks that run at slightly different speeds may differ by the elapsed time divided by this number. */
     private static final int MAX_DIFFERENCE = 1_000;
 
     /**
-     * The time since an {@code earlier} reading, in nanoseconds: the larger of what the two clocks say. If the wall
+     * The time since an {@code earlier} reading, in nanoseconds: the larger of the two clocks' differences. If the wall
      * clock was set back meanwhile, it is {@link #UNKNOWN}, because the machine may have been suspended as well.
      *
-     * <p>For those who rely on a promise of limited duration. Those who give one count by the monotonic clock alone.
+     * <p>The holder of a lease or session uses this; the grantor uses only the monotonic clock.
      */
     public long nanosSince(ClockReading earlier) {
         long monotonic = nanos - earlier.nanos;

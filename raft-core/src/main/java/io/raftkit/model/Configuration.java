@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * @param outgoing in a joint configuration, the voters that are replaced; else empty
  * @param leaseMillis how long a member that has heard from its leader votes for no other server, in milliseconds. The
  *     leader may then answer reads without a round of heartbeats. 0 disables lease reads (diss. 6.4.1)
- * @param levels what all members understand
+ * @param levels the levels that all members support
  */
 public record Configuration(
         ClusterId clusterId, List<Member> members, List<Member> outgoing, int leaseMillis, Levels levels) {
@@ -160,8 +160,8 @@ public record Configuration(
     }
 
     /**
-     * Why a leader must not append this configuration; empty if it may. A log can hold such a configuration all the
-     * same, because earlier versions did not check this: it is read, and can be corrected.
+     * Why a leader must not append this configuration; empty if it may. A log can hold such a configuration anyway,
+     * because earlier versions did not check this: it is read, and can be corrected.
      */
     public Optional<String> objection() {
         if (voters().isEmpty()) {

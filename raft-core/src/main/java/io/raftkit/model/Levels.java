@@ -1,8 +1,9 @@
 package io.raftkit.model;
 
 /**
- * What every member of a cluster understands. Part of the {@link Configuration}, so all servers change it at the same
- * entry. Neither number ever falls: entries and snapshots written since then need it.
+ * The feature and application versions that every member of a cluster supports. Part of the {@link Configuration}, so
+ * all servers change it at the same entry. Neither number ever decreases: entries and snapshots written since then need
+ * it.
  *
  * @param features 0 for the entries of the first release, {@link #SESSIONS} with those of sessions
  * @param application the lowest version that the applications on all members have declared

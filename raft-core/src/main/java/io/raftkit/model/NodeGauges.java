@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How busy a node is, for metrics and for people who operate it.
+ * The load of a node, for metrics and operators.
  *
  * @param followers how far the other members are behind; empty unless the node leads
- * @param queues what waits in this node, and the limits
+ * @param queues the queues of this node and their limits
  * @param peers the other members, and whether this node is connected to them
  * @param sessions the number of open sessions of clients, in the whole cluster
  * @param isDiskFull whether the disk of the log is full
@@ -29,11 +29,11 @@ public record NodeGauges(
             NodeId id, long matchIndex, long missingEntries, long missingBytes, Duration behind, Duration silence) {}
 
     /**
-     * Something that waits, and is limited.
+     * A bounded queue.
      *
      * @param name {@code commands} or {@code queries} of this node's clients without an answer, {@code messages} that
      *     are not processed, {@code uncommitted} entries, or {@code sending} to another server
-     * @param peer the server that is sent to
+     * @param peer the destination of a {@code sending} queue
      * @param bytes its size
      * @param maxBytes its limit, a setting of the node or of its transport
      */

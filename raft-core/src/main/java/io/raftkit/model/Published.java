@@ -3,7 +3,7 @@ package io.raftkit.model;
 import java.util.List;
 
 /**
- * What the state machine has published while it applied one entry.
+ * The events that the state machine published while it applied one entry.
  *
  * @param index the index of the entry
  * @param events all events of this entry, in their order

@@ -117,7 +117,7 @@ public record RecoveredLog(
         }
 
         /**
-         * Passes over the next entries, which are not read: no term begins among them.
+         * Skips the next entries, which are not read: no term begins among them.
          *
          * @throws IllegalStateException if {@code last} is of another term, or before the last entry
          */

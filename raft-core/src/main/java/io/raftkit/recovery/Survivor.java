@@ -56,10 +56,10 @@ public final class Survivor implements AutoCloseable {
     private final SnapshotStore snapshots;
     private final ThreadEventLoops loops = new ThreadEventLoops();
 
-    /** Completes when the disk is full: a store lets writes wait for room then. */
+    /** Completes when the disk is full: a store then delays writes until there is space. */
     private final CompletableFuture<Void> diskFull = new CompletableFuture<>();
 
-    /** What the server would write at its next start, because a snapshot is newer than the log. */
+    /** The writes that the server would make at its next start, because a snapshot is newer than the log. */
     private final List<Effect> unfinished;
 
     private final Evidence evidence;
@@ -158,7 +158,8 @@ public final class Survivor implements AutoCloseable {
                 evidence.configuration().leaseMillis(),
                 evidence.configuration().levels());
         unfinished.forEach(this::finish);
-        // It must begin a term: that tells a recovery from a change of members, see RecoveredLog.recoveryIndex().
+        // It must begin a term: that distinguishes a recovery from a change of members, see
+        // RecoveredLog.recoveryIndex().
         LogEntry entry = LogEntry.of(id, EntryType.CONFIGURATION, evidence.timestamp(), alone.encode());
         await(log.write(new LogWrite(new HardState(term, null), LogWrite.NO_TRUNCATION, List.of(entry))));
         return alone;

@@ -261,7 +261,7 @@ final class Applier {
         return new SnapshotMetadata(new LogId(lastTerm, lastApplied), configurationIndex, configuration, lastTimestamp);
     }
 
-    /** Makes space on the disk: commits the state or takes a snapshot, and keeps none of the log that it covers. */
+    /** Frees disk space: commits the state or takes a snapshot, and keeps none of the log that it covers. */
     void compactLog() {
         loops.apply().execute(lifecycle.guard(() -> {
             if (configuration == null || isHalfRestored) {

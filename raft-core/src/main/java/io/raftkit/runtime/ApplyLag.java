@@ -6,7 +6,7 @@ import io.raftkit.runtime.node.NodeSettings;
 import jakarta.inject.Inject;
 
 /**
- * Notices that the state machine is far behind the log, because it restores a snapshot or applies a backlog. Raft lets
+ * Detects that the state machine is far behind the log, because it restores a snapshot or applies a backlog. Raft lets
  * such a node lead, but it could answer no client for minutes. Used on the raft loop.
  *
  * <p>Entries that a node commits as leader do not count: if they come faster than it can apply them, another leader
@@ -19,7 +19,7 @@ final class ApplyLag {
 
     private final long electionTimeout;
 
-    /** A committed entry, and since when it has waited at least. */
+    /** A committed entry, and the time since which it is known to be waiting. */
     private long awaitedIndex;
 
     private long awaitedSince;

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads {@link NodeGauges}. What only the raft loop knows is as of the last heartbeat. */
+/** Reads {@link NodeGauges}. Values that belong to the raft loop are as of the last heartbeat. */
 @NodeScope
 final class Gauges {
     private final RaftConfig config;

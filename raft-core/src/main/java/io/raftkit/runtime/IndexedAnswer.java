@@ -4,7 +4,7 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import java.util.concurrent.CompletableFuture;
 
-/** The answer to a query, which also knows the index that the state had applied. */
+/** The answer to a query, together with the index that the state had applied. */
 public final class IndexedAnswer extends CompletableFuture<Bytes> {
     private long index;
 

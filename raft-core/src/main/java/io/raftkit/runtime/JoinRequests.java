@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks requests to join before the core adds the server. The member that the server asks decides; a leader trusts the
- * members that forward a request.
+ * Checks requests to join before the core adds the server. The member that receives the request decides; a leader
+ * trusts the members that forward a request.
  */
 @NodeScope
 final class JoinRequests {

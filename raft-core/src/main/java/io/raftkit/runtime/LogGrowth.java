@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * How long the log was at recent heartbeats: tells how far a follower is behind, in bytes and in time.
+ * Samples of the log's length at recent heartbeats. They show how far a follower is behind, in bytes and in time.
  *
  * <pre>
  *   heartbeat at   1.0 s   1.1 s   1.2 s
@@ -32,7 +32,7 @@ final class LogGrowth {
         bytes += LogEntry.sizeBytes(entries);
     }
 
-    /** Notes the present length. Older samples become rarer, so that they reach back as far as necessary. */
+    /** Notes the present length. Older samples are thinned out, so that they reach back as far as necessary. */
     void sample(long now, long lastIndex) {
         while (!samples.isEmpty() && samples.get(samples.size() - 1).lastIndex() >= lastIndex) {
             samples.remove(samples.size() - 1);

@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when an event loop is held up by one task, by asking it for a sign of life from another loop.
+ * Detects that one task blocks an event loop, by sending it probe tasks from another loop.
  *
- * <p>Counts turns of that other loop instead of time: while the whole process is paused, no loop is held up.
+ * <p>Counts turns of that other loop instead of time: a pause of the whole process must not count as a blocked loop.
  */
 final class LoopWatch {
     private static final int TURNS = 2;

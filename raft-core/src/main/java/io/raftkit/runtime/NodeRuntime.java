@@ -145,7 +145,7 @@ public final class NodeRuntime implements SessionLink, AutoCloseable {
         }
     }
 
-    /** Refuses an object that another node uses, or has used if the state that it holds will remain. */
+    /** Refuses a state machine that another node uses, or that would keep the state of an earlier node. */
     private void claimStateMachine(boolean keepsItsState) {
         if (keepsItsState && UsedStateMachines.contains(ports.stateMachine())) {
             throw new IllegalStateException(settings + ": the state machine object holds the state of another node,"
@@ -163,7 +163,7 @@ public final class NodeRuntime implements SessionLink, AutoCloseable {
         return config.toBuilder().trailingEntries(Long.MAX_VALUE).build();
     }
 
-    /** Has the disk loop, which runs no code of the application, watch those that do. */
+    /** Watches the loops that run application code from the disk loop, which runs none. */
     private void watch(NodeComponent started, NodeLoops loops) {
         Duration limit = settings.config().electionTimeout();
         new LoopWatch(loops.apply(), loops.disk(), limit, stack -> {
@@ -255,7 +255,7 @@ public final class NodeRuntime implements SessionLink, AutoCloseable {
         started.applier().close();
     }
 
-    /** Runs steps and remembers the first failure. An interrupt is put off to the end: it would close open files. */
+    /** Runs steps and remembers the first failure. An interrupt is deferred to the end: it would close open files. */
     private static final class Closing {
         private @Nullable RuntimeException failure;
         private boolean isInterrupted;

@@ -30,9 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Changes of the members or the leader that an administrator has requested. The core of the leader limits their time.
- */
+/** Changes of the members or the leader that an administrator has requested. The leader's core times them out. */
 @NodeScope
 final class PendingChanges {
     private static final int MAX_PENDING = 1_000;
@@ -95,7 +93,7 @@ final class PendingChanges {
                 : new Input.ChangeMembership(change.id(), change.target(), change.expectedIndex());
     }
 
-    /** Handles changes that another server forwards because it takes this node for the leader. */
+    /** Handles changes that another server forwards because it considers this node the leader. */
     void onForwarded(NodeId from, Message.ForwardProposals message) {
         message.changes().stream()
                 .filter(change -> change.id().origin().equals(from))

@@ -323,7 +323,7 @@ final class PendingProposals {
     /** There is a session, so this node only lacks the latest configuration. */
     private static RaftException outdated(@Nullable NodeId leader) {
         return new NotLeaderException(
-                "this node has not heard yet that the cluster uses sessions: try again, or ask another node", leader);
+                "this node does not know yet that the cluster uses sessions: try again, or ask another node", leader);
     }
 
     private RaftException failure(Outcome outcome, long index, @Nullable NodeId leader) {
@@ -345,8 +345,8 @@ final class PendingProposals {
                                 + " the leader can be: return a shorter one, and query the rest",
                         index);
             case UNSUPPORTED ->
-                new InvalidRequestException("the cluster cannot use sessions yet: not all members have said that they"
-                        + " understand them, or their configuration is being changed. Upgrade every member, and"
+                new InvalidRequestException("the cluster cannot use sessions yet: not all members have reported that they"
+                        + " support them, or their configuration is being changed. Upgrade every member, and"
                         + " connect it");
             case CONFLICT, INVALID, UNREACHABLE, APPLIED ->
                 throw new IllegalArgumentException("no command fails with " + outcome);

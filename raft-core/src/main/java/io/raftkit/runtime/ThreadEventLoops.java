@@ -56,8 +56,8 @@ public final class ThreadEventLoops implements EventLoops {
     /**
      * {@inheritDoc}
      *
-     * <p>Ends one loop after the other, the last opened first: its last tasks can still add some to those opened
-     * before. An interrupt does not end the wait, because the caller goes on to close what the tasks use.
+     * <p>Ends one loop after the other, the last opened first: its last tasks can still add tasks to the loops opened
+     * earlier. An interrupt does not end the wait, because the caller goes on to close what the tasks use.
      */
     @Override
     public void close() {

@@ -1,6 +1,6 @@
 package io.raftkit.runtime;
 
-/** What a thread is doing: its stack, logged like that of an exception. */
+/** The current stack of a thread, as a throwable so that it can be logged. */
 final class ThreadStack extends Throwable {
     private static final long serialVersionUID = 1;
 

@@ -54,7 +54,7 @@ final class UsedStateMachines {
         return CLAIMED.add(new Identity(machine));
     }
 
-    /** Ends a {@link #claim}, after which another node may start with the state machine. */
+    /** Releases a {@link #claim}, after which another node may start with the state machine. */
     static void release(StateMachine machine) {
         CLAIMED.remove(new Identity(machine));
     }

@@ -19,20 +19,20 @@ public interface Admission {
      * Why a server may not join; empty if it may. Called for each of its requests, several times a second.
      *
      * @param applicant the server; the transport has checked its id, as far as it can
-     * @param proof what the server has sent to show that it may join
+     * @param proof the bytes that the server has sent to show that it may join
      * @return one line for the log of that server, which says how it can join
      */
     Optional<String> objection(Member applicant, Bytes proof);
 
     /**
-     * Why a member that has lost its data may not take its place again; empty if it may, once its former incarnation
-     * has been silent for a minute. An administrator can always re-add it.
+     * Why a member that has lost its data may not be re-added; empty if it may, once its former incarnation has been
+     * silent for a minute. An administrator can always re-add it.
      */
     default Optional<String> objectionToReturn(Member applicant, Bytes proof) {
         return objection(applicant, proof);
     }
 
-    /** What this server sends with its own request to join; by default nothing. */
+    /** The proof that this server sends with its own request to join; by default nothing. */
     default Bytes proof(Member self) {
         return Bytes.EMPTY;
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class DirectoryLock implements Closeable {
-    /** Begins the names of system properties, the only place that all class loaders share. One for each lock held. */
+    /** Prefix of one system property per held lock. Only system properties are shared by all class loaders. */
     private static final String HELD = "io.raftkit.locked:";
 
     /** Channels of files that other code in this process has locked. Static: closing them would release that lock. */
@@ -121,12 +121,12 @@ public final class DirectoryLock implements Closeable {
             if (again == null) {
                 channel.close(); // no later call must succeed
                 throw new StorageException(directoryOf(file) + " was locked by another process while this one used it:"
-                        + " stop one of them. This one writes no more");
+                        + " stop one of them. This process has stopped writing");
             }
             owner = again;
             door.release();
             FileLock closedDoor = lockDoor(channel);
-            door = closedDoor == null ? door : closedDoor; // a process that will be refused has it for a moment
+            door = closedDoor == null ? door : closedDoor; // a process that will be refused holds it briefly
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -61,7 +61,7 @@ public interface DurableStateMachine extends StateMachine {
 
     /**
      * Captures the state of the last commit. Called directly after {@link #commit}, perhaps before it has finished.
-     * Further commits come while the capture is written.
+     * Further commits happen while the capture is written.
      */
     @Override
     Capture capture();

@@ -30,8 +30,8 @@ public interface EventLoops extends AutoCloseable {
     }
 
     /**
-     * Runs the tasks added before, and ends the loops, the last opened first: its tasks may still add some to the
-     * others. Blocks until they have ended, even if the thread is interrupted.
+     * Runs the tasks added before, and ends the loops, the last opened first: its tasks may still add tasks to the
+     * other loops. Blocks until they have ended, even if the thread is interrupted.
      */
     @Override
     void close();

@@ -70,7 +70,7 @@ public interface NodeObserver {
     default void snapshotInstalled(Snapshot snapshot) {}
 
     /**
-     * Code of the application has not returned for an election timeout, and holds up the node's clients.
+     * Application code has not returned for an election timeout, and holds up the node's clients.
      *
      * @param what the code, such as "the state machine"
      */

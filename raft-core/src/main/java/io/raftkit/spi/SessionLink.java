@@ -24,7 +24,7 @@ public interface SessionLink {
     ClusterId cluster();
 
     /**
-     * Checks the length of a command before it gets a place in the session.
+     * Checks the length of a command before the session assigns it a sequence number.
      *
      * @throws IllegalArgumentException if it is too long for a request of a session
      */
@@ -48,7 +48,9 @@ public interface SessionLink {
     /** Runs a task after a delay, on a thread that the application cannot block; not if the link was closed. */
     void schedule(Duration delay, Runnable task);
 
-    /** Schedules another attempt after a failure. Clients vary the delay, so that they do not come back together. */
+    /**
+     * Schedules another attempt after a failure. Clients vary the delay, so that they do not retry at the same time.
+     */
     default void scheduleRetry(Duration delay, Runnable task) {
         schedule(delay, task);
     }
@@ -56,6 +58,6 @@ public interface SessionLink {
     /** Calls {@code action} when the link is closed, or at once if it was; perhaps several times. */
     void onClose(Runnable action);
 
-    /** Ends {@link #onClose}. */
+    /** Removes an action that was registered with {@link #onClose}. */
     void forget(Runnable action);
 }

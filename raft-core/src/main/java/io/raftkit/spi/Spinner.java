@@ -15,21 +15,21 @@ import java.util.function.LongSupplier;
  * </ul>
  */
 public final class Spinner {
-    /** Take 10 to 20 us on an idle processor. */
+    /** This many yields take 10 to 20 us on an idle processor. */
     private static final int MAX_YIELDS = 20;
 
     /** A longer yield has given a time slice to another thread. */
     private static final long SLOW_YIELD_NANOS = 1_000_000;
 
-    /** Waits without spinning after the first slow yield, and after many. */
+    /** The number of waits without spinning: after the first slow yield, and at most. */
     private static final int MIN_BACKOFF = 64;
 
     private static final int MAX_BACKOFF = 8192;
 
-    /** Each wait with spinning reduces the backoff by one in so many. */
+    /** Each wait with spinning reduces the backoff by the backoff divided by this number. */
     private static final int BACKOFF_DECAY = 64;
 
-    /** Work is rare if two waits begin so far apart. */
+    /** Work is rare if two waits begin at least this far apart. */
     private static final long IDLE_NANOS = 10_000_000;
 
     /** More waits than a heartbeat causes. */

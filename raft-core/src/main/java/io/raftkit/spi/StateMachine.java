@@ -52,7 +52,7 @@ public interface StateMachine {
      *     every server and never decreases; a state machine must not use any other clock
      * @param session the client's session; 0 if the command was proposed without one
      * @param applicationVersion the lowest version that all members have declared by {@code
-     *     RaftNodeBuilder.applicationVersion}, when the command was proposed; 0 if one has not. It never falls
+     *     RaftNodeBuilder.applicationVersion}, when the command was proposed; 0 if one has not. It never decreases
      * @param publisher takes the events of {@link #publish}
      */
     record ApplyContext(
@@ -67,9 +67,9 @@ public interface StateMachine {
         private static void ignore(Bytes event) {}
 
         /**
-         * Tells an event to the clients that follow them ({@code RaftAccess.events}), once the command is applied. It
-         * must not share the bytes of a larger buffer. Events are no part of the state: each server keeps the latest
-         * 16 MiB.
+         * Publishes an event to the clients that follow events ({@code RaftAccess.events}), once the command is
+         * applied. It must not share the bytes of a larger buffer. Events are not part of the state: each server keeps
+         * the latest 16 MiB.
          */
         public void publish(Bytes event) {
             publisher.accept(event);

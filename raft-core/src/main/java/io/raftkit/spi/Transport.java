@@ -50,8 +50,8 @@ public interface Transport extends AutoCloseable {
      * {@link #reconfigure}, whose addresses come from the replicated log: they are out of date if servers have moved
      * while this one was down.
      *
-     * <p>A transport that implements this tries all known addresses of a server in turn, and checks who answers. By
-     * default, these addresses are ignored.
+     * <p>A transport that implements this tries all known addresses of a server in turn, and checks the identity of the
+     * server that answers. By default, these addresses are ignored.
      */
     default void hint(List<Endpoint> servers) {}
 

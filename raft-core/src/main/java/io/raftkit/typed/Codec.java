@@ -17,7 +17,7 @@ public interface Codec<T> {
     /**
      * Reads the result of {@link #encode}.
      *
-     * @throws IllegalArgumentException if the bytes are no such value
+     * @throws IllegalArgumentException if the bytes do not encode such a value
      */
     T decode(Bytes encoded);
 

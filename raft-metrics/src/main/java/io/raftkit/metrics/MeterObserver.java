@@ -24,7 +24,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what a node reports: all meters except gauges. {@link RaftMetrics} creates one; you need this class only to
+ * Records a node's measurements: all meters except gauges. {@link RaftMetrics} creates one; you need this class only to
  * combine it with an observer of your own.
  */
 public final class MeterObserver implements NodeObserver {

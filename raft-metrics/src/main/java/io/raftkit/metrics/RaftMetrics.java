@@ -185,7 +185,7 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Removes the gauges, and observes the node no longer. Counters and timers keep their values. */
+    /** Removes the gauges, and stops observing the node. Counters and timers keep their values. */
     @Override
     public synchronized void close() {
         MeterRegistry bound = registry;

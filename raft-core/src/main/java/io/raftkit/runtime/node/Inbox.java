@@ -30,7 +30,9 @@ public final class Inbox {
     /** Heap bytes per message or proposal, besides its payload. */
     private static final long OVERHEAD_BYTES = 128;
 
-    /** Room for messages without entries only, so that nothing crowds out votes and acknowledgements. */
+    /**
+     * Space reserved for messages without entries, so that large messages cannot crowd out votes and acknowledgements.
+     */
     private static final long ROOM_FOR_SMALL_MESSAGES = 64 << 10;
 
     private final Queue<Input> inputs = new ConcurrentLinkedQueue<>();

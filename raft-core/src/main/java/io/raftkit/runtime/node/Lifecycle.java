@@ -105,12 +105,12 @@ public final class Lifecycle implements DiskListener {
         compact = task;
     }
 
-    /** Sets who receives measurements. */
+    /** Sets the observer that receives measurements. */
     public void observe(NodeObserver next) {
         observer = next;
     }
 
-    /** Whether the node is observed. If not, there is no need to take them. */
+    /** Whether the node is observed. If not, callers can skip their measurements. */
     public boolean isObserved() {
         return !observer.equals(NodeObserver.NONE);
     }
@@ -291,7 +291,7 @@ public final class Lifecycle implements DiskListener {
      * Reports that the state machine or a callback has not returned for an election timeout. Commands are committed
      * meanwhile, but clients get no results, so a leader hands over its leadership.
      *
-     * @param stack what it is doing
+     * @param stack the stack of the blocked thread
      */
     public void applyingIsHeldUp(Throwable stack) {
         LOG.warn(
@@ -409,7 +409,7 @@ public final class Lifecycle implements DiskListener {
         callListener(() -> listener.snapshotInstalled(snapshot));
     }
 
-    /** Has the listener called. An exception from it does not affect the node. */
+    /** Schedules a call to the listener. An exception from it does not affect the node. */
     private void callListener(Runnable event) {
         if (!listener.equals(NodeListener.NONE)) {
             events.execute(() -> {

@@ -20,7 +20,7 @@ public final class NodeLoops {
 
     @Inject
     public NodeLoops(EventLoops loops, Transport transport, NodeSettings settings) {
-        // The last one is closed first, because its tasks add some to the others.
+        // The last one is closed first, because its tasks add tasks to the other loops.
         disk = loops.open(settings + "-disk");
         bulk = loops.open(settings + "-bulk");
         snapshot = loops.open(settings + "-snapshot");

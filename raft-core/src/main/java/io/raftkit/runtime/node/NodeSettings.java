@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param random decides election timeouts and the first request number
  * @param isNonBlocking whether the state machine and the callbacks of clients never block, so that they may run on the
  *     raft loop
- * @param levels what this node understands
+ * @param levels the levels that this node supports
  */
 public record NodeSettings(
         GroupId group,

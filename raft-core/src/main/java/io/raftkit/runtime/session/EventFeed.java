@@ -16,7 +16,7 @@ import javax.inject.Inject;
 
 /**
  * The latest events that the state machine has published, and the clients that wait for the next ones. The same entries
- * publish the same events on every server, and again after a restart, so a client can go on at any of them.
+ * publish the same events on every server, and again after a restart, so a client can continue at any server.
  */
 @NodeScope
 public final class EventFeed {

@@ -21,8 +21,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine and the sessions of its clients: what a snapshot holds. If the cluster uses sessions, a snapshot
- * begins with them. Used on the apply loop.
+ * The state machine and the sessions of its clients, which together form a snapshot. If the cluster uses sessions, a
+ * snapshot begins with them. Used on the apply loop.
  */
 @NodeScope
 public final class ReplicatedState {
@@ -108,7 +108,7 @@ public final class ReplicatedState {
         }
     }
 
-    /** What a durable state machine has to commit together with the state. */
+    /** The position that a durable state machine must commit together with the state. */
     public Bytes position(SnapshotMetadata metadata) {
         return new StatePosition(metadata, sessions).encode();
     }
@@ -130,9 +130,9 @@ public final class ReplicatedState {
     }
 
     /**
-     * Where a server continues: after the state that a durable state machine has on disk, or after the latest snapshot.
-     * A crash while a received snapshot was installed can leave a state from before the beginning of the log, or a log
-     * that does not reach the snapshot.
+     * The point at which a server resumes: after the state that a durable state machine has on disk, or after the
+     * latest snapshot. A crash while a received snapshot was installed can leave a state from before the beginning of
+     * the log, or a log that does not reach the snapshot.
      *
      * @param latest the latest snapshot, null if there is none
      */

@@ -21,18 +21,18 @@ import java.util.function.Consumer;
 public final class SessionExpiry {
     private static final long CHECK_NANOS = 1_000_000_000;
 
-    /** A check comes earlier if a session is about to expire, but no earlier than this: each visits all sessions. */
+    /** The minimum interval between checks when a session is about to expire. Each check visits all sessions. */
     private static final long MIN_CHECK_NANOS = CHECK_NANOS / 10;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /**
-     * The most that counts between two checks. If more time has passed, this node was stopped or held up, and what its
-     * clients have sent meanwhile may still be on its way.
+     * The maximum time that is counted between two checks. If more time has passed, this node was stopped or held up,
+     * and its clients' requests may still be in transit.
      */
     private static final long MAX_STEP_NANOS = 2 * CHECK_NANOS;
 
-    /** Sessions that end with one entry, which must not be too long. The others wait for the next check. */
+    /** The most sessions that one entry expires, to limit its size. The others wait for the next check. */
     private static final int MAX_AT_ONCE = 1_000;
 
     /** The last request of a session, and the time since this leader noticed it. */

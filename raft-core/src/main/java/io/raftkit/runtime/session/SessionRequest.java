@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What a client asks of its session, or the leader of all sessions: the payload of an entry of the type {@code
- * SESSION}. Big-endian, and begins with a byte for the kind.
+ * A client's request, or the leader's request to expire sessions: the payload of an entry of the type {@code SESSION}.
+ * Big-endian, and begins with a byte for the kind.
  */
 public sealed interface SessionRequest {
     /**
@@ -25,18 +25,18 @@ public sealed interface SessionRequest {
      *
      * @param session the session
      * @param sequence the number of the command in its session, from 1 on without gaps
-     * @param answered the client has the answers up to this number, so that they can be forgotten
+     * @param answered the client has the answers up to this number, so that they can be discarded
      * @param command the input of the state machine
      */
     record Apply(long session, long sequence, long answered, Bytes command) implements SessionRequest {}
 
     /**
-     * Takes the place of a command that a leader has refused for good, so that those after it can be applied. If an
-     * earlier attempt was applied all the same, this asks for its result.
+     * Replaces a command that a leader has permanently refused, so that those after it can be applied. If an earlier
+     * attempt was applied anyway, this asks for its result.
      */
     record Skip(long session, long sequence, long answered) implements SessionRequest {}
 
-    /** Keeps a session whose client has no commands. */
+    /** Keeps an idle session open. */
     record KeepAlive(long session, long answered) implements SessionRequest {}
 
     /** Ends a session. */
@@ -48,7 +48,7 @@ public sealed interface SessionRequest {
     /**
      * Ends sessions, except those that have sent something since.
      *
-     * @param term that of the leader that has measured their silence; in an entry of another term, this ends none
+     * @param term the term of the leader that has measured their silence; in an entry of another term, this ends none
      */
     record Expire(long term, List<Silent> sessions) implements SessionRequest {}
 
@@ -120,7 +120,7 @@ public sealed interface SessionRequest {
     /**
      * Decodes the result of {@link #encode}; a command shares its bytes.
      *
-     * @throws IllegalArgumentException if the bytes are no request
+     * @throws IllegalArgumentException if the bytes are not a request
      */
     static SessionRequest decode(Bytes encoded) {
         if (encoded.length() >= HEADER_BYTES && encoded.at(0) == APPLY) { // almost all are: allocate no buffer

@@ -5,11 +5,11 @@ import io.raftkit.model.Bytes;
 /**
  * The answer to a {@link SessionRequest}.
  *
- * @param status what became of the request
+ * @param status the outcome of the request
  * @param result the state machine's result if the command was applied, now or before
  */
 public record SessionResponse(Status status, Bytes result) {
-    /** What became of a request. */
+    /** The outcome of a request. */
     public enum Status {
         /** It was applied, now or before. */
         DONE(0),
@@ -17,13 +17,13 @@ public record SessionResponse(Status status, Bytes result) {
         EXPIRED(1),
         /** A command before it has not arrived yet: send both again, in their order. */
         TOO_EARLY(2),
-        /** Not applied: the client must first take note of earlier answers. */
+        /** Not applied: the client must first acknowledge earlier answers. */
         TOO_MANY_ANSWERS(3),
         /** Not opened: there are too many sessions. */
         TOO_MANY_SESSIONS(4),
         /** The command was not applied, and never will be. */
         SKIPPED(5),
-        /** The command was applied before, and the client has said that it has the answer, which is gone. */
+        /** The command was applied before, and its answer was discarded after the client acknowledged it. */
         ANSWERED(6);
 
         private static final Status[] ALL = values();
@@ -65,7 +65,7 @@ public record SessionResponse(Status status, Bytes result) {
     /**
      * Decodes the result of {@link #encode}, sharing its bytes.
      *
-     * @throws IllegalArgumentException if the bytes are no response
+     * @throws IllegalArgumentException if the bytes are not a response
      */
     public static SessionResponse decode(Bytes encoded) {
         return new SessionResponse(Status.of(encoded), encoded.slice(1));

@@ -38,7 +38,7 @@ final class SessionTable {
     /** The most bytes of answers that are kept for all sessions; the last one may exceed it. */
     static final long MAX_BYTES = 256 << 20;
 
-    /** The same for one session, so that a client that is gone cannot keep the others from going on. */
+    /** The same limit per session, so that a dead client cannot block the others. */
     static final long MAX_SESSION_BYTES = 32 << 20;
 
     private static final long OVERHEAD_BYTES = 64;
@@ -206,7 +206,7 @@ final class SessionTable {
                 }
             }
         } catch (IOException e) {
-            throw new IllegalStateException("memory cannot fail", e);
+            throw new IllegalStateException("writing to memory failed", e);
         }
         return Bytes.wrap(encoded.toByteArray());
     }
@@ -240,7 +240,7 @@ final class SessionTable {
     private static int count(DataInputStream source, int most) throws IOException {
         int count = source.readInt();
         if (count < 0 || count > most) {
-            throw new IOException("the snapshot is damaged: its sessions name " + count + " of at most " + most);
+            throw new IOException("the snapshot is damaged: session table count " + count + ", limit " + most);
         }
         return count;
     }

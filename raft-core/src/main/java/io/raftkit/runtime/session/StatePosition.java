@@ -16,8 +16,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the node stores in each commit of a {@link DurableStateMachine}: the last entry that the state contains, and the
- * sessions of clients if the cluster uses them. Both must be of the same moment as the state.
+ * The position that the node stores in each commit of a {@link DurableStateMachine}: the last entry that the state
+ * contains, and the sessions of clients if the cluster uses them. Both must be captured at the same moment as the
+ * state.
  */
 record StatePosition(SnapshotMetadata metadata, SessionTable sessions) {
     private static final int VERSION = 1;
@@ -58,7 +59,7 @@ record StatePosition(SnapshotMetadata metadata, SessionTable sessions) {
                 sessions.encode().writeTo(target);
             }
         } catch (IOException e) {
-            throw new IllegalStateException("memory cannot fail", e);
+            throw new IllegalStateException("writing to memory failed", e);
         }
         return Bytes.wrap(encoded.toByteArray());
     }

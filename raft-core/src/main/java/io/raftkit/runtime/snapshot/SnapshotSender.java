@@ -56,7 +56,10 @@ public final class SnapshotSender {
     /** After so many election timeouts without a request, the stream that is open for a requester is closed. */
     private static final int IDLE_TIMEOUTS = 10;
 
-    /** After a snapshot has failed, for example on a full disk, the next one waits so many times as long as it took. */
+    /**
+     * After a snapshot has failed, for example on a full disk, the next one waits for this multiple of the failed
+     * attempt's duration.
+     */
     private static final int PAUSE_AFTER_FAILURE = 4;
 
     private static final long NEVER = Long.MIN_VALUE;

@@ -69,7 +69,7 @@ public final class SnapshotTaker {
     private long bytes;
     private long since;
 
-    /** After a snapshot has failed, none is taken for want of space before this time. */
+    /** After a snapshot has failed, none is taken to free disk space before this time. */
     private long nextCompaction = Long.MIN_VALUE;
 
     private boolean isWriting;

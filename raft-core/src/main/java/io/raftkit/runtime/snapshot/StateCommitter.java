@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
  * Commits the state of a {@link DurableStateMachine}, and lets the core compact the log behind that. Does nothing for
  * other state machines.
  *
- * <p>A commit waits until this node's own log contains everything in it durably. A leader may have applied more: what a
- * majority of other disks holds is committed. Nothing is applied while a commit waits, so the log catches up after a
- * sync or two.
+ * <p>A commit waits until this node's own log contains everything in it durably. A leader may have applied more: an
+ * entry is committed once a majority of other disks holds it. Nothing is applied while a commit waits, so the log
+ * catches up after a sync or two.
  *
  * <pre>
  *   log, durable   1 ................ 84
@@ -85,7 +85,7 @@ public final class StateCommitter {
     private volatile long durableIndex;
     private volatile boolean isWaitingForLog;
 
-    /** The disk of the state is full, and what has changed since the last commit takes much memory. */
+    /** The disk of the state is full, and the changes since the last commit use much memory. */
     private boolean isWaitingForSpace;
 
     @Inject

@@ -26,7 +26,7 @@ final class Throttle {
     }
 
     /**
-     * Waits until the earlier bytes have had their time, and counts further ones.
+     * Waits until the bytes counted so far are within the rate, and then counts {@code bytes}.
      *
      * @throws io.raftkit.error.NodeStoppedException if the node stops
      */

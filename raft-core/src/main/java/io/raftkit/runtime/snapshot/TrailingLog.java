@@ -10,7 +10,7 @@ import java.util.Deque;
 final class TrailingLog {
     private static final int MARKS = 64;
 
-    /** The average size of fewer entries says little about others. */
+    /** The minimum number of entries for a representative average size. */
     private static final int ENTRIES_FOR_AVERAGE = 10_000;
 
     /** The total of bytes applied up to {@code index}. */
