@@ -62,7 +62,7 @@ public final class Session implements AutoCloseable {
     private final @Nullable Address machine;
     private final Runnable stop;
     private final Deadlines deadlines;
-    private final LossWatch losses;
+    private final RetransmissionTimer retransmission;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     // Guarded by this object, which is never locked while a request is sent or the application is called.
@@ -97,7 +97,7 @@ public final class Session implements AutoCloseable {
         this.machine = machine;
         this.renewed = openedAt;
         this.deadlines = new Deadlines(link);
-        this.losses = new LossWatch(link::schedule, this::oldest, () -> renewAfter(Duration.ZERO));
+        this.retransmission = new RetransmissionTimer(link::schedule, this::oldest, () -> renewAfter(Duration.ZERO));
         this.stop = () -> end(() -> unknown("the node of this session has stopped"), SessionOpening::stopped);
     }
 
@@ -147,25 +147,25 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Proposes a command like {@link #propose(Bytes)}, and waits no longer than {@code patience} for its outcome.
+     * Proposes a command like {@link #propose(Bytes)}, and waits no longer than {@code maxWait} for its outcome.
      *
      * <p>If it certainly was not appended within {@code requestTimeout}, for instance because there was no leader, it
      * never will be, and the future fails with the reason of the last attempt. Otherwise it fails with {@link
      * UndecidedException}, and the session keeps sending the command. {@link #ask} for the outcome later: the
      * exception's handle is enough, also in another process.
      */
-    public CompletableFuture<Bytes> propose(Bytes command, Duration patience) {
+    public CompletableFuture<Bytes> propose(Bytes command, Duration maxWait) {
         Command submitted = submit(command);
         CompletableFuture<Bytes> answer = answer(submitted).copy();
         Duration timeout = link.requestTimeout();
-        if (timeout.compareTo(patience) < 0) {
+        if (timeout.compareTo(maxWait) < 0) {
             deadlines.add(timeout, answer, () -> withdraw(submitted).ifPresent(answer::completeExceptionally));
         }
         deadlines.add(
-                patience,
+                maxWait,
                 answer,
                 () -> withdraw(submitted)
-                        .or(() -> undecided(submitted, patience))
+                        .or(() -> undecided(submitted, maxWait))
                         .ifPresent(answer::completeExceptionally));
         return answer;
     }
@@ -182,17 +182,17 @@ public final class Session implements AutoCloseable {
         return Optional.of(command.refusal);
     }
 
-    private synchronized Optional<RaftException> undecided(Command command, Duration patience) {
+    private synchronized Optional<RaftException> undecided(Command command, Duration maxWait) {
         return command.isDecided
                 ? Optional.empty()
-                : Optional.of(Undecided.exception(patience, link.cluster(), () -> handOut(command)));
+                : Optional.of(OutcomeQuery.exception(maxWait, link.cluster(), () -> handOut(command)));
     }
 
     /**
      * Asks for the outcome of a command that was undecided at its deadline. If it was never applied, it is applied now,
      * together with the commands before it that were undecided as well; if it was, the future returns its first answer.
      *
-     * <p>The future fails with {@link UndecidedException} if the outcome is still unknown after {@code patience} or
+     * <p>The future fails with {@link UndecidedException} if the outcome is still unknown after {@code maxWait} or
      * when the node or client stops, with {@code InvalidRequestException} if a leader has refused the command for good,
      * and with {@code SessionExpiredException} if the session has ended, for instance because its process was gone for
      * longer than its timeout: it is unknown then whether the command was applied, but it will not be later. If the
@@ -203,8 +203,8 @@ public final class Session implements AutoCloseable {
      * @param handle the handle of the {@link UndecidedException}
      * @throws IllegalArgumentException if {@code handle} is not a valid handle
      */
-    public static CompletableFuture<Bytes> ask(RaftAccess access, Bytes handle, Duration patience) {
-        CompletableFuture<Bytes> answer = new Undecided(access.sessions(), handle, patience).ask();
+    public static CompletableFuture<Bytes> ask(RaftAccess access, Bytes handle, Duration maxWait) {
+        CompletableFuture<Bytes> answer = new OutcomeQuery(access.sessions(), handle, maxWait).ask();
         return access instanceof NamedAccess named ? answer.thenApply(named.address()::result) : answer;
     }
 
@@ -235,7 +235,7 @@ public final class Session implements AutoCloseable {
             pendingBytes += command.length();
         }
         sendAll();
-        losses.begin();
+        retransmission.begin();
         return next;
     }
 

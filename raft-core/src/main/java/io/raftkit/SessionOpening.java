@@ -23,7 +23,7 @@ final class SessionOpening {
      * A request that is unanswered for this long was probably lost. If the retry opens a second session, that is
      * closed.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
     private final SessionLink link;
     private final Duration timeout;
@@ -79,6 +79,6 @@ final class SessionOpening {
                         opened.completeExceptionally(failure);
                     }
                 });
-        link.schedule(PATIENCE, () -> attemptAfter(last + 1));
+        link.schedule(RETRY_INTERVAL, () -> attemptAfter(last + 1));
     }
 }

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Every node of a cluster should have one: it answers queries itself, and forwards commands to the leader.
  */
 public final class ClientPort implements AutoCloseable {
-    static final Duration GREETING_TIMEOUT = Duration.ofSeconds(5);
+    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
     private static final int CLOSE_SECONDS = 5;
 
     private final RaftNode node;
@@ -45,7 +45,7 @@ public final class ClientPort implements AutoCloseable {
     private final EventLoopGroup loop;
     private final ConnectionSecurity security;
     private final ChannelGroup channels;
-    private final EventPlaces eventPlaces = new EventPlaces();
+    private final EventRequestQuota eventQuota = new EventRequestQuota();
 
     private ClientPort(RaftNode node, ClientPortOptions options) {
         this.node = node;
@@ -53,7 +53,7 @@ public final class ClientPort implements AutoCloseable {
         this.log = new TransportLog(node.id() + " and its clients");
         this.security = options.tls() == null
                 ? new PlainText(options.isPlainTextAllowed())
-                : options.tls().secure(node.id(), GREETING_TIMEOUT); // first, because it can fail
+                : options.tls().secure(node.id(), HANDSHAKE_TIMEOUT); // first, because it can fail
         this.loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("raftkit-" + node.id() + "-clients", true), NioIoHandler.newFactory());
         this.channels = new DefaultChannelGroup(loop.next(), true);
@@ -130,7 +130,7 @@ public final class ClientPort implements AutoCloseable {
         channel.pipeline()
                 .addLast(
                         new FrameDecoder(),
-                        new ServedClient(node, options, eventPlaces, log),
+                        new ServedClient(node, options, eventQuota, log),
                         new ConnectionErrorHandler(log));
     }
 

@@ -8,10 +8,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.raftkit.Administration;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
+import io.raftkit.client.ClientHandshake.Refusal;
+import io.raftkit.client.ClientHandshake.Remedy;
+import io.raftkit.client.ClientHandshake.Welcome;
 import io.raftkit.client.ClientPortOptions.Right;
 import io.raftkit.client.Frame.Kind;
-import io.raftkit.client.Greeting.Refusal;
-import io.raftkit.client.Greeting.Remedy;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.OutcomeUnknownException;
@@ -69,7 +70,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
 
     private final RaftNode node;
     private final ClientPortOptions options;
-    private final EventPlaces eventPlaces;
+    private final EventRequestQuota eventQuota;
     private final TransportLog log;
     private final Map<Long, CompletableFuture<List<Published>>> followed = new HashMap<>();
     private @Nullable Mailbox<Reply> replies;
@@ -83,15 +84,15 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     private final AtomicLong unreadBytes = new AtomicLong();
 
     /** The leader last reported to the client. */
-    private @Nullable NodeId toldLeader;
+    private @Nullable NodeId reportedLeader;
 
     /** The cluster last reported to the client. */
-    private ClusterId toldCluster = ClusterId.NONE;
+    private ClusterId reportedCluster = ClusterId.NONE;
 
-    ServedClient(RaftNode node, ClientPortOptions options, EventPlaces eventPlaces, TransportLog log) {
+    ServedClient(RaftNode node, ClientPortOptions options, EventRequestQuota eventQuota, TransportLog log) {
         this.node = node;
         this.options = options;
-        this.eventPlaces = eventPlaces;
+        this.eventQuota = eventQuota;
         this.log = log;
     }
 
@@ -102,10 +103,10 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
                         () -> {
                             if (replies == null && ctx.channel().isActive()) {
                                 ctx.fireExceptionCaught(new ProtocolViolationException(
-                                        "no handshake within " + ClientPort.GREETING_TIMEOUT));
+                                        "no handshake within " + ClientPort.HANDSHAKE_TIMEOUT));
                             }
                         },
-                        ClientPort.GREETING_TIMEOUT.toNanos(),
+                        ClientPort.HANDSHAKE_TIMEOUT.toNanos(),
                         TimeUnit.NANOSECONDS);
     }
 
@@ -119,14 +120,14 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) throws ProtocolViolationException {
         Bytes frame = (Bytes) message;
         if (replies == null) {
-            greet(ctx, Greeting.decodeHello(frame));
+            greet(ctx, ClientHandshake.decodeHello(frame));
         } else if (!frame.isEmpty()) { // otherwise a keep-alive
             serve(replies, Frame.decode(frame), frame.length() + OVERHEAD_BYTES);
             readOrWait(ctx.channel());
         }
     }
 
-    private void greet(ChannelHandlerContext ctx, Greeting.Hello hello) {
+    private void greet(ChannelHandlerContext ctx, ClientHandshake.Hello hello) {
         ClusterId cluster = node.status().configuration().clusterId();
         right = options.rightOf(hello.token());
         Refusal refusal = null;
@@ -144,12 +145,12 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         }
         if (refusal != null) {
             log.warnOnce("refused a client at " + ctx.channel().remoteAddress(), refusal.reason());
-            ctx.writeAndFlush(FrameWriter.frame(ctx.alloc(), Greeting.encode(refusal)))
+            ctx.writeAndFlush(FrameWriter.frame(ctx.alloc(), ClientHandshake.encode(refusal)))
                     .addListener(ChannelFutureListener.CLOSE);
             return;
         }
         ctx.writeAndFlush(
-                FrameWriter.frame(ctx.alloc(), Greeting.encode(new Greeting.Welcome(cluster, MAX_FRAME_BYTES))));
+                FrameWriter.frame(ctx.alloc(), ClientHandshake.encode(new Welcome(cluster, MAX_FRAME_BYTES))));
         FrameDecoder decoder = ctx.pipeline().get(FrameDecoder.class);
         decoder.deliverTo(new FrameDecoder.Aggregator(), MAX_FRAME_BYTES);
         ctx.pipeline().addBefore(ctx.pipeline().context(decoder).name(), null, new KeepAlive(IDLE_TIMEOUT, log));
@@ -294,10 +295,10 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
             throw new ProtocolViolationException("two requests for events have the number " + number);
         }
         CompletableFuture<List<Published>> events = node.events(request.value());
-        if (!eventPlaces.take(this)) {
+        if (!eventQuota.take(this)) {
             events.cancel(false);
             throw new OverloadedException(
-                    "too many pending event requests (server limit " + EventPlaces.PLACES + ") for this client");
+                    "too many pending event requests (server limit " + EventRequestQuota.SLOTS + ") for this client");
         }
         followed.put(number, events);
         events.whenComplete((published, failure) -> target.accept(
@@ -309,7 +310,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
     }
 
     /** Fails one of this client's event requests, to free its slot for another client. */
-    void loseEventPlace() {
+    void evictEventRequest() {
         followed.values().stream()
                 .filter(events -> !events.isDone())
                 .findFirst()
@@ -323,9 +324,9 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         NodeStatus status = node.status();
         NodeId leader = status.leader();
         ClusterId cluster = status.configuration().clusterId();
-        if (!Objects.equals(leader, toldLeader) || !cluster.equals(toldCluster)) {
-            toldLeader = leader;
-            toldCluster = cluster;
+        if (!Objects.equals(leader, reportedLeader) || !cluster.equals(reportedCluster)) {
+            reportedLeader = leader;
+            reportedCluster = cluster;
             frames.add(
                     new Frame(Kind.LEADER, 0, 0, leader == null ? "" : leader.value(), Bytes.utf8(cluster.toString())));
         }
@@ -338,7 +339,7 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
                     followed.get(reply.frame().number());
             if (events != null && events.isDone()) {
                 followed.remove(reply.frame().number());
-                eventPlaces.release(this);
+                eventQuota.release(this);
             }
         }
         long bytes = answers;

@@ -11,8 +11,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
+import io.raftkit.client.ClientHandshake.Remedy;
 import io.raftkit.client.Frame.Kind;
-import io.raftkit.client.Greeting.Remedy;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.RaftException;
@@ -291,9 +291,9 @@ final class ServerConnection {
                 end(objection.get());
                 return;
             }
-            Greeting.Hello hello = new Greeting.Hello(
+            ClientHandshake.Hello hello = new ClientHandshake.Hello(
                     server.id(), servers.cluster(), servers.options().token());
-            ctx.writeAndFlush(FrameWriter.frame(ctx.alloc(), Greeting.encode(hello)));
+            ctx.writeAndFlush(FrameWriter.frame(ctx.alloc(), ClientHandshake.encode(hello)));
         }
 
         @Override
@@ -304,16 +304,16 @@ final class ServerConnection {
             }
             if (isReady) {
                 received(Frame.decode(frame));
-            } else if (Greeting.decodeResponse(frame) instanceof Greeting.Refusal refusal) {
+            } else if (ClientHandshake.decodeResponse(frame) instanceof ClientHandshake.Refusal refusal) {
                 isOfOtherCluster = refusal.remedy() == Remedy.NEW_CLIENT;
                 isTokenWrong = refusal.remedy() == Remedy.RIGHT_TOKEN;
                 end("it refuses the connection: " + refusal.reason());
-            } else if (Greeting.decodeResponse(frame) instanceof Greeting.Welcome welcome) {
+            } else if (ClientHandshake.decodeResponse(frame) instanceof ClientHandshake.Welcome welcome) {
                 welcomed(ctx, welcome);
             }
         }
 
-        private void welcomed(ChannelHandlerContext ctx, Greeting.Welcome welcome) {
+        private void welcomed(ChannelHandlerContext ctx, ClientHandshake.Welcome welcome) {
             mustBelongTo(welcome.cluster());
             if (hasEnded) {
                 return;

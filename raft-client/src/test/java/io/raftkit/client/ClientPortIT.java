@@ -10,8 +10,8 @@ import io.netty.pkitesting.X509Bundle;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.client.ClientHandshake.Hello;
 import io.raftkit.client.Frame.Kind;
-import io.raftkit.client.Greeting.Hello;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.RaftException;
@@ -136,7 +136,7 @@ class ClientPortIT {
                         RaftClient.connect(ClientOptions.DEFAULTS.token(WRITE), List.of(cluster.server("n1")))) {
             assertThat(text(other)).isEmpty(); // connects first, because the server closes silent connections
             greedy.greet(new Hello(NodeId.of("n1"), ClusterId.NONE, READ));
-            for (int i = 1; i <= EventPlaces.PLACES + 1; i++) {
+            for (int i = 1; i <= EventRequestQuota.SLOTS + 1; i++) {
                 greedy.sendRequest(new Frame(Kind.EVENTS, i, 1_000_000, "", Bytes.EMPTY));
             }
             assertThat(greedy.receiveReply().text()).contains("for this client"); // now it has all slots
@@ -173,9 +173,9 @@ class ClientPortIT {
         cluster.leader();
         Hello stale = new Hello(NodeId.of("n1"), new ClusterId(new UUID(1, 2)), WRITE);
         try (RawClient raw = new RawClient("n1")) {
-            Greeting.Response response = raw.greet(stale);
-            assertThat(response).isInstanceOfSatisfying(Greeting.Refusal.class, refusal -> {
-                assertThat(refusal.remedy()).isEqualTo(Greeting.Remedy.NEW_CLIENT);
+            ClientHandshake.Response response = raw.greet(stale);
+            assertThat(response).isInstanceOfSatisfying(ClientHandshake.Refusal.class, refusal -> {
+                assertThat(refusal.remedy()).isEqualTo(ClientHandshake.Remedy.NEW_CLIENT);
                 assertThat(refusal.reason()).contains("belongs to the cluster");
             });
             assertThat(raw.isClosed()).isTrue();
@@ -360,10 +360,10 @@ class ClientPortIT {
             return Frame.decode(Bytes.wrap(source.readNBytes(length)));
         }
 
-        Greeting.Response greet(Hello hello) throws Exception {
-            sendFrame(Greeting.encode(hello).toByteArray());
+        ClientHandshake.Response greet(Hello hello) throws Exception {
+            sendFrame(ClientHandshake.encode(hello).toByteArray());
             DataInputStream source = new DataInputStream(socket.getInputStream());
-            return Greeting.decodeResponse(Bytes.wrap(source.readNBytes(source.readInt())));
+            return ClientHandshake.decodeResponse(Bytes.wrap(source.readNBytes(source.readInt())));
         }
 
         /** Whether the server closes the connection. */

@@ -72,7 +72,7 @@ final class Connection {
 
     private final SessionLink link;
     private final Session session;
-    private final Follower grants;
+    private final EventSubscription grants;
     private final AtomicLong requests = new AtomicLong();
     private final Map<Long, Claim> claims = new ConcurrentHashMap<>();
 
@@ -87,7 +87,8 @@ final class Connection {
     private Connection(RaftAccess access, Session session) {
         this.link = access.sessions();
         this.session = session;
-        this.grants = new Follower(access, Messages.queryGrants(session.id()), this::takeState, this::takeEvent);
+        this.grants =
+                new EventSubscription(access, Messages.queryGrants(session.id()), this::takeState, this::takeEvent);
     }
 
     static Connection begin(RaftAccess access, Session session) {
@@ -109,12 +110,12 @@ final class Connection {
     /**
      * Proposes a command, which is applied once.
      *
-     * @param isPatient whether to wait for its result as long as there is no leader, not only for the usual time-out
+     * @param waits whether to wait for its result as long as there is no leader, not only for the usual time-out
      */
-    CompletableFuture<Bytes> propose(Bytes command, boolean isPatient) {
+    CompletableFuture<Bytes> propose(Bytes command, boolean waits) {
         try {
             CompletableFuture<Bytes> answer =
-                    isPatient ? session.propose(command) : session.propose(command, link.requestTimeout());
+                    waits ? session.propose(command) : session.propose(command, link.requestTimeout());
             return answer.thenApply(Connection::known);
         } catch (IllegalArgumentException tooLong) {
             return CompletableFuture.failedFuture(tooLong);
@@ -145,20 +146,20 @@ final class Connection {
      *
      * @param refused receives the reason if this session gets no permit
      */
-    void acquire(Wanted wanted, CompletableFuture<Held> answer, Consumer<Throwable> refused) {
+    void acquire(PermitRequest wanted, CompletableFuture<Held> answer, Consumer<Throwable> refused) {
         Claim claim = new Claim(answer, refused);
         claims.put(claim.request, claim);
         Bytes command = Messages.acquire(claim.request, wanted);
-        var unused = propose(command, wanted.isPatient())
+        var unused = propose(command, wanted.waits())
                 .thenApply(Connection::token)
                 .whenComplete((token, failure) -> {
                     if (failure != null) {
                         claim.refuse(Failures.cause(failure));
-                    } else if (token == Claims.TOO_MANY) {
+                    } else if (token == PermitTable.TOO_MANY) {
                         claim.refuse(new OverloadedException("this session holds or waits for too many permits"));
-                    } else if (token != Claims.NONE) {
+                    } else if (token != PermitTable.NONE) {
                         granted(claim, token);
-                    } else if (!wanted.isPatient()) {
+                    } else if (!wanted.waits()) {
                         claim.refuse(new TimeoutException("others hold it"));
                     }
                 });
@@ -274,7 +275,7 @@ final class Connection {
         isEnded = true;
         grants.close();
         held().forEach(Held::lose);
-        claims.values().forEach(claim -> renewFor(claim, Claims.NONE)); // fails
+        claims.values().forEach(claim -> renewFor(claim, PermitTable.NONE)); // fails
     }
 
     /**

@@ -71,7 +71,7 @@ public final class Coordination implements AutoCloseable {
     private final Set<Candidacy> candidacies = ConcurrentHashMap.newKeySet();
 
     /** The subscriptions of map listeners. */
-    private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
+    private final Set<EventSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
     // Guarded by this object.
     private @Nullable CompletableFuture<Connection> connection;
@@ -229,15 +229,15 @@ public final class Coordination implements AutoCloseable {
         return connection().thenCompose(open -> open.propose(command, false));
     }
 
-    CompletableFuture<Held> acquire(Wanted wanted) {
+    CompletableFuture<Held> acquire(PermitRequest wanted) {
         CompletableFuture<Held> answer = new CompletableFuture<>();
         acquire(wanted, answer);
         return answer;
     }
 
-    private void acquire(Wanted wanted, CompletableFuture<Held> answer) {
+    private void acquire(PermitRequest wanted, CompletableFuture<Held> answer) {
         Consumer<Throwable> refused = failure -> {
-            if (failure instanceof SessionExpiredException || (wanted.isPatient() && isTemporary(failure))) {
+            if (failure instanceof SessionExpiredException || (wanted.waits() && isTemporary(failure))) {
                 acquire(wanted, answer);
             } else {
                 answer.completeExceptionally(failure);
@@ -292,11 +292,11 @@ public final class Coordination implements AutoCloseable {
     }
 
     /** Registers a subscription, so that {@link #close} closes it if it is still open. */
-    ReplicatedMap.Subscription subscribe(Follower follower) {
-        followers.add(follower);
+    ReplicatedMap.Subscription subscribe(EventSubscription subscription) {
+        subscriptions.add(subscription);
         return () -> {
-            followers.remove(follower);
-            follower.close();
+            subscriptions.remove(subscription);
+            subscription.close();
         };
     }
 
@@ -324,7 +324,7 @@ public final class Coordination implements AutoCloseable {
 
     /** Releases all that this process holds, and ends the session and the listeners. */
     CompletableFuture<Void> closeAsync() {
-        followers.forEach(Follower::close);
+        subscriptions.forEach(EventSubscription::close);
         CompletableFuture<Connection> last;
         synchronized (this) {
             isClosed = true;

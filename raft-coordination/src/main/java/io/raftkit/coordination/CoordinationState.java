@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class CoordinationState implements StateMachine {
     private static final byte FORMAT = 1;
 
-    private Claims claims = new Claims();
+    private PermitTable claims = new PermitTable();
     private PersistentMap<String, Long> counters = PersistentMap.empty();
     private Maps maps = Maps.EMPTY;
 
@@ -38,8 +38,8 @@ final class CoordinationState implements StateMachine {
         switch (command.readByte()) {
             case Messages.ACQUIRE -> {
                 long request = command.readLong();
-                Wanted wanted =
-                        new Wanted(command.readUTF(), command.readInt(), command.readBoolean(), command.readUTF());
+                PermitRequest wanted = new PermitRequest(
+                        command.readUTF(), command.readInt(), command.readBoolean(), command.readUTF());
                 boolean isValid =
                         context.session() != 0 && wanted.limit() > 0; // without a session, nothing would release it
                 return isValid ? Messages.number(claims.acquire(context, request, wanted)) : Bytes.EMPTY;
@@ -165,7 +165,7 @@ final class CoordinationState implements StateMachine {
         if (format != FORMAT) {
             throw new IOException("the locks and counters in the snapshot have the unknown format " + format);
         }
-        claims = Claims.decode(source);
+        claims = PermitTable.decode(source);
         counters = PersistentMap.empty();
         for (int left = source.readInt(); left > 0; left--) {
             counters = counters.with(source.readUTF(), source.readLong());

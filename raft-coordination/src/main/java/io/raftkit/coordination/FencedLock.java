@@ -98,14 +98,14 @@ public final class FencedLock {
 
     /** Like {@link #acquire()}. Cancel the future, or let it time out, to leave the queue. */
     public CompletableFuture<Held> acquireAsync() {
-        return coordination.acquire(new Wanted(name, permits, true, label));
+        return coordination.acquire(new PermitRequest(name, permits, true, label));
     }
 
     /** Like {@link #tryAcquire()}. */
     public CompletableFuture<Optional<Held>> tryAcquireAsync() {
         CompletableFuture<Optional<Held>> answer = new CompletableFuture<>();
         var unused = coordination
-                .acquire(new Wanted(name, permits, false, label))
+                .acquire(new PermitRequest(name, permits, false, label))
                 .whenComplete((held, failure) -> {
                     if (failure == null) {
                         if (!answer.complete(Optional.of(held))) {

@@ -49,12 +49,12 @@ final class Messages {
      *
      * @param request a number that the session uses once
      */
-    static Bytes acquire(long request, Wanted wanted) {
+    static Bytes acquire(long request, PermitRequest wanted) {
         return encode(ACQUIRE, target -> {
             target.writeLong(request);
             target.writeUTF(wanted.name());
             target.writeInt(wanted.limit());
-            target.writeBoolean(wanted.isPatient());
+            target.writeBoolean(wanted.waits());
             target.writeUTF(wanted.label());
         });
     }

@@ -188,11 +188,11 @@ public final class ReplicatedMap<V> {
     /** Passes all current values to a listener, and then each change. */
     public Subscription listen(Listener<V> listener) {
         Copy copy = new Copy(listener);
-        Follower follower =
-                new Follower(coordination.access(), Messages.queryMap(name), copy::takeState, copy::takeEvent);
-        follower.read(Consistency.LINEARIZABLE);
+        EventSubscription subscription =
+                new EventSubscription(coordination.access(), Messages.queryMap(name), copy::takeState, copy::takeEvent);
+        subscription.read(Consistency.LINEARIZABLE);
         coordination.expiry().later(Duration.ZERO);
-        return coordination.subscribe(follower);
+        return coordination.subscribe(subscription);
     }
 
     /** The map's content as last reported to a listener. */
@@ -216,7 +216,7 @@ public final class ReplicatedMap<V> {
         }
 
         private void tell(String key, Maps.@Nullable Value value) {
-            Follower.tell(() ->
+            EventSubscription.tell(() ->
                     listener.changed(key, Optional.ofNullable(value).map(present -> codec.decode(present.bytes()))));
         }
 

@@ -77,7 +77,8 @@ public class CoordinationStateContractTest extends StateMachineContract {
                         random.nextInt(3_000));
             default ->
                 Messages.acquire(
-                        random.nextInt(10), new Wanted(name, random.nextInt(1, 3), random.nextInt(4) > 0, "self"));
+                        random.nextInt(10),
+                        new PermitRequest(name, random.nextInt(1, 3), random.nextInt(4) > 0, "self"));
         };
     }
 

@@ -448,7 +448,7 @@ class CoordinationTest {
         CoordinationState state = new CoordinationState();
         long last = 0;
         for (int request = 1; request <= 5; request++) {
-            long token = state.apply(context, Messages.acquire(request, new Wanted("a", 9, true, "")))
+            long token = state.apply(context, Messages.acquire(request, new PermitRequest("a", 9, true, "")))
                     .longAt(0);
             assertThat(token).isGreaterThan(last);
             last = token;
@@ -463,7 +463,7 @@ class CoordinationTest {
     void unknownAndDamagedCommandsHaveNoEffect() {
         CoordinationState state = new CoordinationState();
         ApplyContext context = new ApplyContext(1, 1, 1);
-        Bytes acquire = Messages.acquire(1, new Wanted("a", 1, true, ""));
+        Bytes acquire = Messages.acquire(1, new PermitRequest("a", 1, true, ""));
         for (int length = 0; length < acquire.length(); length++) {
             assertThat(state.apply(context, acquire.slice(0, length))).isEqualTo(Bytes.EMPTY);
         }

@@ -152,7 +152,7 @@ final class Follower extends Role {
         suspectAt = NEVER;
         isAheadOfCandidate = false;
         server.heardFromLeader();
-        server.successors.leads(from);
+        server.handoverBackoff.leads(from);
     }
 
     @Override
@@ -272,11 +272,11 @@ final class Follower extends Role {
     public Role onInstallSnapshot(Message.InstallSnapshot request) {
         NodeId from = server.sender();
         heardFrom(from);
-        boolean isNews = request.snapshot().index() > server.commitIndex();
-        if (isNews && !server.outbox.isTermDurable()) {
+        boolean isNewer = request.snapshot().index() > server.commitIndex();
+        if (isNewer && !server.outbox.isTermDurable()) {
             return this; // the response would have to wait until the term is durable; the leader repeats the offer
         }
-        if (isNews) {
+        if (isNewer) {
             server.outbox.add(new Effect.FetchSnapshot(from, request));
         } else {
             server.outbox.sendWhenDurable(from, installed(request.snapshot()));

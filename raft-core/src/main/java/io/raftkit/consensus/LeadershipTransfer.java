@@ -173,8 +173,8 @@ final class LeadershipTransfer {
             return server.outbox.oldestWriteWaits() >= MAX_STALLED_TIMEOUTS * server.electionTimeout();
         }
         if (server.now() >= firstAttempt) {
-            preferred().filter(id -> server.successors.mayAsk(id, server.now())).ifPresent(id -> {
-                server.successors.asked(id, server.now(), server.electionTimeout());
+            preferred().filter(id -> server.handoverBackoff.mayAsk(id, server.now())).ifPresent(id -> {
+                server.handoverBackoff.asked(id, server.now(), server.electionTimeout());
                 begin(id, null);
             });
         }

@@ -198,7 +198,7 @@ public final class RaftCore {
             newcomer.heardFromLeader(from, message);
             return false;
         }
-        String objection = Sanity.objection(message, server.currentTerm());
+        String objection = MessageValidator.objection(message, server.currentTerm());
         if (objection != null) {
             server.outbox.add(new Effect.Suspicious(from, objection));
             return false;

@@ -23,7 +23,7 @@ final class ReadRounds {
     static final long MIN_INTERVAL_NANOS = 50_000;
 
     /** Time after which a round that is not confirmed asks all members, not only a majority. */
-    static final long PATIENCE_NANOS = 2_000_000;
+    static final long ASK_ALL_AFTER_NANOS = 2_000_000;
 
     private record Waiting(long round, long index, List<RequestId> requests, long begunAt) {}
 
@@ -69,7 +69,7 @@ final class ReadRounds {
 
     private long overdueAt() {
         boolean isAsked = waiting.isEmpty() || allAskedIn == round;
-        return isAsked ? Long.MAX_VALUE : waiting.getFirst().begunAt() + PATIENCE_NANOS;
+        return isAsked ? Long.MAX_VALUE : waiting.getFirst().begunAt() + ASK_ALL_AFTER_NANOS;
     }
 
     /** The deadline for starting the next round or asking all members, in nanoseconds. */

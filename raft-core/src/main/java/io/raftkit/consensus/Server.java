@@ -41,7 +41,7 @@ final class Server {
     final Outbox outbox;
     final TermRuns log;
 
-    final Successors successors = new Successors();
+    final HandoverBackoff handoverBackoff = new HandoverBackoff();
 
     /**
      * Whether the state machine is far behind the log. Such a server still campaigns: it may be the only one with an
@@ -279,8 +279,8 @@ final class Server {
 
     /** Notes that another server has committed a configuration without this one. */
     void removed(long configurationIndex) {
-        boolean isNews = configurationIndex > removedBy && configurationIndex >= configurationIndex();
-        if (isNews) {
+        boolean isNewer = configurationIndex > removedBy && configurationIndex >= configurationIndex();
+        if (isNewer) {
             removedBy = configurationIndex;
             outbox.add(new Effect.Removed(configurationIndex));
         }

@@ -243,14 +243,14 @@ public record Configuration(
      * another voter.
      */
     public int votersChangedFrom(Configuration before) {
-        List<Member> here = lives(this);
-        List<Member> there = lives(before);
+        List<Member> here = voterIncarnations(this);
+        List<Member> there = voterIncarnations(before);
         long added = here.stream().filter(member -> !there.contains(member)).count();
         long removed = there.stream().filter(member -> !here.contains(member)).count();
         return Math.toIntExact(added + removed);
     }
 
-    private static List<Member> lives(Configuration configuration) {
+    private static List<Member> voterIncarnations(Configuration configuration) {
         return configuration.members.stream()
                 .filter(Member::isVoter)
                 .map(member -> new Member(member.id(), "", member.incarnation()))

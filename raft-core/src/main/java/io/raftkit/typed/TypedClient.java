@@ -28,13 +28,13 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * Proposes a command, and gives up after a while: the exception has a handle for {@link #ask}. See {@link
      * Session#propose(Bytes, Duration)}.
      */
-    public CompletableFuture<R> propose(C command, Duration patience) {
-        return session.propose(protocol.commands().encode(command), patience).thenApply(protocol::result);
+    public CompletableFuture<R> propose(C command, Duration maxWait) {
+        return session.propose(protocol.commands().encode(command), maxWait).thenApply(protocol::result);
     }
 
     /** Asks for the outcome of a command that was undecided, also in another process. See {@link Session#ask}. */
-    public CompletableFuture<R> ask(Bytes handle, Duration patience) {
-        return Session.ask(access, handle, patience).thenApply(protocol::result);
+    public CompletableFuture<R> ask(Bytes handle, Duration maxWait) {
+        return Session.ask(access, handle, maxWait).thenApply(protocol::result);
     }
 
     /** Queries the state linearizably. See {@link RaftAccess#query}. */

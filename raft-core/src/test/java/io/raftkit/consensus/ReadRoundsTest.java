@@ -87,7 +87,7 @@ class ReadRoundsTest {
     void allMembersAreAskedOnceWhenARoundIsNotConfirmedInTime() {
         rounds.add(List.of(A));
         rounds.begin(5, 100);
-        long late = 100 + ReadRounds.PATIENCE_NANOS;
+        long late = 100 + ReadRounds.ASK_ALL_AFTER_NANOS;
         assertThat(rounds.isOverdue(late - 1)).isFalse();
         assertThat(rounds.isOverdue(late)).isTrue();
         rounds.askedAll();
@@ -102,7 +102,7 @@ class ReadRoundsTest {
         rounds.add(List.of(A));
         assertThat(rounds.isDue(100)).isTrue();
         rounds.begin(5, 100);
-        assertThat(rounds.deadline()).isEqualTo(100 + ReadRounds.PATIENCE_NANOS);
+        assertThat(rounds.deadline()).isEqualTo(100 + ReadRounds.ASK_ALL_AFTER_NANOS);
 
         rounds.add(List.of(B));
         long later = 100 + ReadRounds.MIN_INTERVAL_NANOS;

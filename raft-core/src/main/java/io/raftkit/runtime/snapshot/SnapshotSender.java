@@ -73,7 +73,7 @@ public final class SnapshotSender {
     private final Map<NodeId, Transfer> transfers = new LinkedHashMap<>();
 
     /** Stays empty with a state on the heap, whose log {@link SnapshotTaker} keeps by delaying snapshots. */
-    private final LogForReceivers neededLog = new LogForReceivers();
+    private final TransferLogRetention neededLog = new TransferLogRetention();
 
     private final boolean isStateOnDisk;
     private final SnapshotStore store;
@@ -195,7 +195,7 @@ public final class SnapshotSender {
         }
     }
 
-    /** See {@link LogForReceivers#keepAfter}. From any thread. */
+    /** See {@link TransferLogRetention#keepAfter}. From any thread. */
     long keepLogAfter(long keptAnywayAfter) {
         return neededLog.keepAfter(keptAnywayAfter, bulk.nanoTime());
     }

@@ -9,25 +9,25 @@ import java.util.TreeMap;
  * can reach never wins the election that it is asked to start. If every new leader asked it at once, elections would
  * never end.
  */
-final class Successors {
+final class HandoverBackoff {
     /** Election timeouts until a member is asked again; twice as many after each further failure. */
     private static final int FIRST_PAUSE = 10;
 
     private static final int MAX_DOUBLINGS = 6;
 
-    private record Asked(int times, long again) {}
+    private record Attempts(int count, long retryAt) {}
 
-    private final Map<NodeId, Asked> asked = new TreeMap<>();
+    private final Map<NodeId, Attempts> asked = new TreeMap<>();
 
     boolean mayAsk(NodeId member, long now) {
-        Asked last = asked.get(member);
-        return last == null || now >= last.again();
+        Attempts last = asked.get(member);
+        return last == null || now >= last.retryAt();
     }
 
     void asked(NodeId member, long now, long electionTimeout) {
-        int before = asked.containsKey(member) ? asked.get(member).times() : 0;
+        int before = asked.containsKey(member) ? asked.get(member).count() : 0;
         long pause = (FIRST_PAUSE * electionTimeout) << Math.min(before, MAX_DOUBLINGS);
-        asked.put(member, new Asked(before + 1, now + pause));
+        asked.put(member, new Attempts(before + 1, now + pause));
     }
 
     /** Notes that a member has won an election. */

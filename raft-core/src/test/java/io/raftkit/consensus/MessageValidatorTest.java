@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Messages that no correct server sends, field by field. */
-class SanityTest {
+class MessageValidatorTest {
     private static final long TERM = 5;
     private static final long JUMP = 1L << 32;
     private static final long MAX_INDEX = 1L << 62;
@@ -140,7 +140,7 @@ class SanityTest {
     @ParameterizedTest
     @MethodSource({"fields", "fieldsOfLeaders"})
     void noNumberTakesAFollowerWhereItMustNotGo(Field field) {
-        assertContinues(SanityTest::follower, field);
+        assertContinues(MessageValidatorTest::follower, field);
         assertContinues(() -> TestCore.of(3).log().start(), field);
     }
 
@@ -153,13 +153,13 @@ class SanityTest {
     @ParameterizedTest
     @MethodSource("fields")
     void noNumberTakesALeaderWhereItMustNotGo(Field field) {
-        assertContinues(SanityTest::leader, field);
+        assertContinues(MessageValidatorTest::leader, field);
     }
 
     // Refused messages and the reasons
 
     private static String objection(Message.OfTerm message) {
-        return Objects.requireNonNullElse(Sanity.objection(message, TERM), "none");
+        return Objects.requireNonNullElse(MessageValidator.objection(message, TERM), "none");
     }
 
     @Test

@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** The first frame in each direction. Both begin with the same four bytes and the protocol's version. */
-final class Greeting {
+final class ClientHandshake {
     private static final int MAGIC = 0x524B_4331;
     private static final byte VERSION = 1;
 
@@ -81,7 +81,7 @@ final class Greeting {
         T read(DataInputStream source) throws IOException;
     }
 
-    private Greeting() {}
+    private ClientHandshake() {}
 
     static Bytes encode(Hello hello) {
         return encode(target -> {

@@ -5,7 +5,7 @@ package io.raftkit.coordination;
  *
  * @param name the kind and the name, for instance {@code lock/billing}
  * @param limit how many may hold it at a time
- * @param isPatient whether to queue the request if no permit is free
+ * @param waits whether to queue the request if no permit is free
  * @param label identifies the holder to other processes
  */
-record Wanted(String name, int limit, boolean isPatient, String label) {}
+record PermitRequest(String name, int limit, boolean waits, String label) {}

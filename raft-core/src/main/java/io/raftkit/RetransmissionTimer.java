@@ -9,16 +9,16 @@ import java.util.function.LongSupplier;
  * it doubles each time it expires, and shrinks slowly while commands are answered. A slow cluster therefore rarely
  * triggers it.
  */
-final class LossWatch {
-    private static final Duration SHORTEST = Duration.ofMillis(200);
-    private static final Duration LONGEST = Duration.ofSeconds(5);
+final class RetransmissionTimer {
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(200);
+    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(5);
 
     private final BiConsumer<Duration, Runnable> timer;
     private final LongSupplier oldest;
-    private final Runnable suspicion;
+    private final Runnable onTimeout;
 
     // Guarded by this object.
-    private Duration patience = SHORTEST;
+    private Duration timeout = MIN_TIMEOUT;
     private boolean isRunning;
     private long seen;
 
@@ -27,12 +27,12 @@ final class LossWatch {
      *
      * @param timer runs a task after a delay
      * @param oldest returns the number of the oldest command without an answer; 0 if there is none
-     * @param suspicion is called when that command may be lost
+     * @param onTimeout is called when that command may be lost
      */
-    LossWatch(BiConsumer<Duration, Runnable> timer, LongSupplier oldest, Runnable suspicion) {
+    RetransmissionTimer(BiConsumer<Duration, Runnable> timer, LongSupplier oldest, Runnable onTimeout) {
         this.timer = timer;
         this.oldest = oldest;
-        this.suspicion = suspicion;
+        this.onTimeout = onTimeout;
     }
 
     /** Starts the timer for a new command, unless it is running. */
@@ -40,25 +40,25 @@ final class LossWatch {
         if (!isRunning) {
             isRunning = true;
             seen = 0;
-            timer.accept(patience, this::look);
+            timer.accept(timeout, this::check);
         }
     }
 
-    private void look() {
+    private void check() {
         if (isLate()) {
-            suspicion.run();
+            onTimeout.run();
         }
     }
 
     private synchronized boolean isLate() {
         long present = oldest.getAsLong();
         boolean isLate = present != 0 && present == seen;
-        Duration next = isLate ? patience.multipliedBy(2) : patience.minus(patience.dividedBy(8));
-        patience = next.compareTo(LONGEST) > 0 ? LONGEST : next.compareTo(SHORTEST) < 0 ? SHORTEST : next;
+        Duration next = isLate ? timeout.multipliedBy(2) : timeout.minus(timeout.dividedBy(8));
+        timeout = next.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : next.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : next;
         seen = present;
         isRunning = present != 0;
         if (isRunning) {
-            timer.accept(patience, this::look);
+            timer.accept(timeout, this::check);
         }
         return isLate;
     }

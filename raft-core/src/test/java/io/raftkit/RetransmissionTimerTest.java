@@ -6,12 +6,12 @@ import io.raftkit.runtime.VirtualLoop;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class LossWatchTest {
+class RetransmissionTimerTest {
     private final VirtualLoop loop = new VirtualLoop();
     private long oldest;
     private int suspicions;
     private int timers;
-    private final LossWatch watch = new LossWatch(this::schedule, () -> oldest, () -> suspicions++);
+    private final RetransmissionTimer watch = new RetransmissionTimer(this::schedule, () -> oldest, () -> suspicions++);
 
     private void schedule(Duration delay, Runnable task) {
         timers++;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class FollowerTest {
+class EventSubscriptionTest {
     /** For instance because very many values expired at once. The same answer would never fit. */
     @Test
     void stateIsReadWhenTheEventsOfAnEntryAreTooLongForAClient() {
@@ -39,7 +39,7 @@ class FollowerTest {
                 throw new AssertionError("it would ask for the same again");
             }
         };
-        new Follower(access, Bytes.EMPTY, state -> {}, event -> {}).follow(5);
+        new EventSubscription(access, Bytes.EMPTY, state -> {}, event -> {}).follow(5);
         assertThat(seen).containsExactly("events after 5", "read " + Consistency.atLeast(7), "events after 8");
     }
 }

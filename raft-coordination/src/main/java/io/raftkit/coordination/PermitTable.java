@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A token is greater than all before it, and at least the time of the log in microseconds. So a cluster that was
  * recovered from a log that lagged, or from a backup, gives out greater tokens than the old one did.
  */
-final class Claims {
+final class PermitTable {
     /** The answer to a request that is queued, or that got no permit and does not wait. */
     static final long NONE = 0;
 
@@ -82,7 +82,7 @@ final class Claims {
      *
      * @return the token, {@link #NONE} or {@link #TOO_MANY}
      */
-    long acquire(ApplyContext context, long request, Wanted wanted) {
+    long acquire(ApplyContext context, long request, PermitRequest wanted) {
         TreeMap<Long, Claim> own = claims.computeIfAbsent(context.session(), any -> new TreeMap<>());
         Claim known = own.get(request);
         if (known != null) {
@@ -95,10 +95,10 @@ final class Claims {
         Permits present = permits.computeIfAbsent(wanted.name(), any -> new Permits());
         if (present.queue.isEmpty() && present.hasRoomFor(claim)) {
             grant(context, present, claim);
-        } else if (wanted.isPatient()) {
+        } else if (wanted.waits()) {
             present.queue.add(claim);
         }
-        if (claim.token != NONE || wanted.isPatient()) {
+        if (claim.token != NONE || wanted.waits()) {
             own.put(request, claim);
         }
         forgetUnused(claim);
@@ -215,8 +215,8 @@ final class Claims {
         }
     }
 
-    static Claims decode(DataInputStream source) throws IOException {
-        Claims decoded = new Claims();
+    static PermitTable decode(DataInputStream source) throws IOException {
+        PermitTable decoded = new PermitTable();
         decoded.lastToken = source.readLong();
         for (int left = source.readInt(); left > 0; left--) {
             Claim claim = new Claim(

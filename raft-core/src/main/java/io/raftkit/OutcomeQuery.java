@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * bytes) and the requests of all commands from the first undecided one up to it, each prefixed with its length, because
  * a session applies them in their order.
  */
-final class Undecided {
+final class OutcomeQuery {
     private static final Duration DELAY = Duration.ofMillis(100);
     private static final int CLUSTER_BYTES = 2 * Long.BYTES;
 
     private final SessionLink link;
     private final ClusterId cluster;
     private final List<Bytes> requests;
-    private final Duration patience;
+    private final Duration maxWait;
     private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
 
     /**
@@ -43,17 +43,17 @@ final class Undecided {
      */
     private final AtomicInteger decided = new AtomicInteger();
 
-    Undecided(SessionLink link, Bytes handle, Duration patience) {
+    OutcomeQuery(SessionLink link, Bytes handle, Duration maxWait) {
         this.link = link;
         this.requests = decode(handle);
         this.cluster = new ClusterId(new UUID(handle.longAt(0), handle.longAt(Long.BYTES)));
-        this.patience = patience;
+        this.maxWait = maxWait;
     }
 
     /** The failure of a command at its deadline. */
-    static UndecidedException exception(Duration patience, ClusterId cluster, Supplier<List<SessionRequest>> requests) {
+    static UndecidedException exception(Duration maxWait, ClusterId cluster, Supplier<List<SessionRequest>> requests) {
         return new UndecidedException(
-                message("after " + patience),
+                message("after " + maxWait),
                 () -> encode(
                         cluster,
                         requests.get().stream().map(SessionRequest::encode).toList()));
@@ -101,7 +101,7 @@ final class Undecided {
         link.onClose(stop);
         var unused = answer.whenComplete((result, failure) -> link.forget(stop));
         send();
-        link.schedule(patience, () -> fail("after " + patience));
+        link.schedule(maxWait, () -> fail("after " + maxWait));
         return answer;
     }
 

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Follows the events of the state machine. After missing events, it reads the state and continues from there. */
-final class Follower {
-    private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+final class EventSubscription {
+    private static final Logger LOG = LoggerFactory.getLogger(EventSubscription.class);
     private static final Duration DELAY = Duration.ofMillis(200);
 
     private final RaftAccess access;
@@ -33,7 +33,7 @@ final class Follower {
      * @param state receives the answer
      * @param event receives each later event
      */
-    Follower(RaftAccess access, Bytes query, Consumer<Bytes> state, Consumer<Bytes> event) {
+    EventSubscription(RaftAccess access, Bytes query, Consumer<Bytes> state, Consumer<Bytes> event) {
         this.access = access;
         this.query = query;
         this.state = state;

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * Recognizes messages that no correct server sends. A faulty or malicious server must not be able to exhaust the range
  * of terms or indexes.
  */
-final class Sanity {
+final class MessageValidator {
     /** No server misses so many elections. */
     private static final long MAX_TERM_JUMP = 1L << 32;
 
     /** At a million entries a second, a log reaches this index after a hundred thousand years. */
     private static final long MAX_INDEX = 1L << 62;
 
-    private Sanity() {}
+    private MessageValidator() {}
 
     /** Describes what is wrong with a message, given the receiver's {@code currentTerm}; null if nothing is. */
     static @Nullable String objection(Message.OfTerm message, long currentTerm) {

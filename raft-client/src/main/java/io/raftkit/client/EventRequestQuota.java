@@ -7,22 +7,22 @@ import java.util.Map;
  * Limits the pending event requests of a server, and shares the limit among its clients. At the limit, the client with
  * the most requests loses one slot to a client with fewer. Used on the event loop of the port.
  */
-final class EventPlaces {
+final class EventRequestQuota {
     /** Lower than the node's own limit, which leaves slots for callers in the node's process. */
-    static final int PLACES = 8_000;
+    static final int SLOTS = 8_000;
 
     private final Map<ServedClient, Integer> taken = new HashMap<>();
     private int total;
 
     /** Takes a slot; returns false if there is none for this client. The slot stays taken until {@link #release}. */
     boolean take(ServedClient client) {
-        if (total >= PLACES) {
+        if (total >= SLOTS) {
             Map.Entry<ServedClient, Integer> most =
                     taken.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow();
             if (most.getValue() <= taken.getOrDefault(client, 0) + 1) {
                 return false;
             }
-            most.getKey().loseEventPlace();
+            most.getKey().evictEventRequest();
         }
         total++;
         taken.merge(client, 1, Integer::sum);
@@ -31,6 +31,6 @@ final class EventPlaces {
 
     void release(ServedClient client) {
         total--;
-        taken.computeIfPresent(client, (each, places) -> places == 1 ? null : places - 1);
+        taken.computeIfPresent(client, (each, slots) -> slots == 1 ? null : slots - 1);
     }
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  * The part of a leader's log that receivers of a snapshot still need: from the offer until they have fetched what was
  * appended meanwhile. Without it, a transfer under load could end with the need for another one. Thread-safe.
  */
-final class LogForReceivers {
+final class TransferLogRetention {
     /** Long enough for a receiver to restart, and to verify the gigabytes that it has received. */
     private static final long MAX_SILENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
