@@ -1,12 +1,8 @@
 package io.raftkit;
 
-import io.raftkit.model.Bytes;
-import io.raftkit.runtime.NodeRuntime;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 
 /** How fresh the state must be that answers a query. Every node serves all of them, learners included. */
 public final class Consistency {
@@ -14,29 +10,38 @@ public final class Consistency {
      * Linearizable: the state contains every write acknowledged before the query. The leader confirms its leadership by
      * a round of messages, without a write to disk (ReadIndex, diss. 6.4).
      */
-    public static final Consistency LINEARIZABLE =
-            new Consistency("linearizable", (node, query) -> node.read(query, false));
+    public static final Consistency LINEARIZABLE = new Consistency("linearizable", Kind.READ_INDEX, 0);
 
     /**
      * Linearizable as long as clocks drift by no more than {@code maxClockDrift}. If the configuration has a lease
      * (diss. 6.4.1), the leader answers without a round of messages; otherwise this is the same as {@link
      * #LINEARIZABLE}.
      */
-    public static final Consistency LEASE = new Consistency("lease", (node, query) -> node.read(query, true));
+    public static final Consistency LEASE = new Consistency("lease", Kind.LEASE_READ, 0);
 
     /** The present state of this node, without any message. It may be arbitrarily old. */
-    public static final Consistency LOCAL = new Consistency("local", (node, query) -> node.readAt(0, query));
+    public static final Consistency LOCAL = new Consistency("local", Kind.MIN_INDEX, 0);
 
     private static final String AT_LEAST = "at least ";
     private static final String AT_MOST = "at most ";
     private static final String STALE = " stale";
 
-    private final String name;
-    private final BiFunction<NodeRuntime, Bytes, CompletableFuture<Bytes>> read;
+    /** How a node serves the query. */
+    enum Kind {
+        READ_INDEX,
+        LEASE_READ,
+        MIN_INDEX,
+        MAX_STALENESS
+    }
 
-    private Consistency(String name, BiFunction<NodeRuntime, Bytes, CompletableFuture<Bytes>> read) {
+    private final String name;
+    private final Kind kind;
+    private final long bound;
+
+    private Consistency(String name, Kind kind, long bound) {
         this.name = name;
-        this.read = read;
+        this.kind = kind;
+        this.bound = bound;
     }
 
     /**
@@ -50,7 +55,7 @@ public final class Consistency {
         if (most.isNegative() || most.compareTo(Duration.ofDays(365)) > 0) {
             throw new IllegalArgumentException("the staleness must be 0 to 365 days, not " + most);
         }
-        return new Consistency(AT_MOST + most + STALE, (node, query) -> node.readWithin(most, query));
+        return new Consistency(AT_MOST + most + STALE, Kind.MAX_STALENESS, most.toNanos());
     }
 
     /**
@@ -64,7 +69,7 @@ public final class Consistency {
         if (index < 0) {
             throw new IllegalArgumentException("the index must not be negative, but is " + index);
         }
-        return new Consistency(AT_LEAST + index, (node, query) -> node.readAt(index, query));
+        return new Consistency(AT_LEAST + index, Kind.MIN_INDEX, index);
     }
 
     /**
@@ -91,8 +96,13 @@ public final class Consistency {
         throw new IllegalArgumentException("not a consistency: " + name);
     }
 
-    CompletableFuture<Bytes> read(NodeRuntime node, Bytes query) {
-        return read.apply(node, query);
+    Kind kind() {
+        return kind;
+    }
+
+    /** A log index for {@link Kind#MIN_INDEX}, nanoseconds for {@link Kind#MAX_STALENESS}, otherwise 0. */
+    long bound() {
+        return bound;
     }
 
     @Override

@@ -120,12 +120,17 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      */
     @Override
     public CompletableFuture<Bytes> query(Bytes query, Consistency consistency) {
-        return consistency.read(runtime, query);
+        return switch (consistency.kind()) {
+            case READ_INDEX -> runtime.read(query, false);
+            case LEASE_READ -> runtime.read(query, true);
+            case MIN_INDEX -> runtime.readAt(consistency.bound(), query);
+            case MAX_STALENESS -> runtime.readWithin(consistency.bound(), query);
+        };
     }
 
     @Override
     public CompletableFuture<Applied> read(Bytes query, Consistency consistency) {
-        return IndexedAnswer.withIndex(consistency.read(runtime, query));
+        return IndexedAnswer.withIndex(query(query, consistency));
     }
 
     @Override

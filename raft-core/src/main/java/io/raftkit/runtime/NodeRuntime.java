@@ -383,9 +383,9 @@ public final class NodeRuntime implements SessionLink, AutoCloseable {
         return submit(Request.QUERY, started -> started.reads().readAt(index, query));
     }
 
-    /** Queries a state that contains every write acknowledged more than {@code staleness} ago. */
-    public CompletableFuture<Bytes> readWithin(Duration staleness, Bytes query) {
-        return submit(Request.QUERY, started -> started.reads().readWithin(staleness, query));
+    /** Queries a state that contains every write acknowledged more than {@code stalenessNanos} ago. */
+    public CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query) {
+        return submit(Request.QUERY, started -> started.reads().readWithin(stalenessNanos, query));
     }
 
     /** See {@code RaftAccess.events}. */

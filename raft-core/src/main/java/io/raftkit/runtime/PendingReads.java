@@ -188,18 +188,18 @@ final class PendingReads {
         return answer;
     }
 
-    /** Reads a state that contains every write acknowledged more than {@code staleness} ago. */
-    CompletableFuture<Bytes> readWithin(Duration staleness, Bytes query) {
-        return isFresh(staleness) ? readAt(0, query) : read(query, false);
+    /** Reads a state that contains every write acknowledged more than {@code stalenessNanos} ago. */
+    CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query) {
+        return isFresh(stalenessNanos) ? readAt(0, query) : read(query, false);
     }
 
     /**
-     * Whether this node has answered a linearizable read that was received within {@code staleness}. The state then
-     * contained every write acknowledged before that read, and still does.
+     * Whether this node has answered a linearizable read that was received within {@code stalenessNanos}. The state
+     * then contained every write acknowledged before that read, and still does.
      */
-    boolean isFresh(Duration staleness) {
+    boolean isFresh(long stalenessNanos) {
         ClockReading asOf = freshAsOf;
-        return asOf != null && raft.clocks().nanosSince(asOf) <= staleness.toNanos();
+        return asOf != null && raft.clocks().nanosSince(asOf) <= stalenessNanos;
     }
 
     /** Adds a read to the open batch. Returns a new batch if the read starts one. */

@@ -207,12 +207,12 @@ class PendingReadsTest {
         RequestId read = start(false);
         loop.runFor(WAIT.toNanos());
         ready(read, 7);
-        assertThat(reads.isFresh(MOST)).as("not answered yet").isFalse();
+        assertThat(reads.isFresh(MOST.toNanos())).as("not answered yet").isFalse();
         reads.applied(7);
         loop.runFor(MOST.minus(WAIT).minus(CLOCK_PRECISION).toNanos());
-        assertThat(reads.isFresh(MOST)).isTrue();
+        assertThat(reads.isFresh(MOST.toNanos())).isTrue();
         loop.runFor(CLOCK_PRECISION.toNanos() + 1);
-        assertThat(reads.isFresh(MOST)).isFalse();
+        assertThat(reads.isFresh(MOST.toNanos())).isFalse();
     }
 
     @Test
@@ -222,13 +222,13 @@ class PendingReadsTest {
         ready(start(false), 0);
         ready(early, 0);
         loop.runFor(MOST.minus(CLOCK_PRECISION).toNanos());
-        assertThat(reads.isFresh(MOST)).isTrue();
+        assertThat(reads.isFresh(MOST.toNanos())).isTrue();
     }
 
     @Test
     void leaseReadDoesNotProveFreshness() {
         ready(start(true), 0);
-        assertThat(reads.isFresh(MOST)).isFalse();
+        assertThat(reads.isFresh(MOST.toNanos())).isFalse();
     }
 
     @Test
@@ -237,6 +237,6 @@ class PendingReadsTest {
         ready(read, 7);
         loop.runFor(RaftConfig.DEFAULTS.requestTimeout().toNanos());
         reads.applied(7);
-        assertThat(reads.isFresh(Duration.ofDays(1))).isFalse();
+        assertThat(reads.isFresh(Duration.ofDays(1).toNanos())).isFalse();
     }
 }
