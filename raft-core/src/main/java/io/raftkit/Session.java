@@ -419,9 +419,7 @@ public final class Session implements AutoCloseable {
         });
     }
 
-    /**
-     * Renews the session if nothing was answered for {@code silence}. The answer also shows which commands were lost.
-     */
+    /** Renews the session after {@code silence} without an answer. The reply also shows which commands were lost. */
     private void renewAfter(Duration silence) {
         ClockReading now = link.clocks();
         long answered;

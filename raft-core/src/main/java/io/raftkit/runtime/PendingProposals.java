@@ -345,8 +345,8 @@ final class PendingProposals {
                                 + " the leader can be: return a shorter one, and query the rest",
                         index);
             case UNSUPPORTED ->
-                new InvalidRequestException("the cluster cannot use sessions yet: not all members have reported that they"
-                        + " support them, or their configuration is being changed. Upgrade every member, and"
+                new InvalidRequestException("the cluster cannot use sessions yet: not all members have reported that"
+                        + " they support them, or their configuration is being changed. Upgrade every member, and"
                         + " connect it");
             case CONFLICT, INVALID, UNREACHABLE, APPLIED ->
                 throw new IllegalArgumentException("no command fails with " + outcome);
