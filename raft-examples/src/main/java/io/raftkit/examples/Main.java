@@ -95,7 +95,7 @@ public final class Main {
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
-    /** Picocli names what is missing first, also if that is only misspelt. */
+    /** Picocli reports a missing argument first, even if it is only misspelt. */
     private static String unknown(CommandLine command, List<String> arguments) {
         String similar = new UnmatchedArgumentException(command, arguments)
                 .getSuggestions().stream().map(each -> "'" + each + "'").collect(Collectors.joining(", "));

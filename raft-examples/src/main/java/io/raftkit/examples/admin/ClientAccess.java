@@ -27,7 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The ports for clients of any program that embeds RaftKit. */
+/** Accesses a cluster through the client ports of any program that embeds RaftKit. */
 final class ClientAccess implements ClusterAccess {
     private static final int LEADER_SECONDS = 5;
 
@@ -52,7 +52,9 @@ final class ClientAccess implements ClusterAccess {
         }
     }
 
-    /** The leader's status, because others may lack the last change. Any server's if the leader is silent. */
+    /**
+     * The leader's status, because other servers may lack the last change; any server's if the leader does not answer.
+     */
     private NodeStatus status() throws IOException {
         NodeStatus any = get(administration.status());
         NodeId leader = any.leader();
@@ -119,7 +121,7 @@ final class ClientAccess implements ClusterAccess {
         return view;
     }
 
-    /** Reads an argument of the command, or says what is expected. */
+    /** Parses an argument of the command, or fails with the expected form. */
     private static <T> T parsed(Function<String, T> parser, String argument) throws IOException {
         try {
             return parser.apply(argument);

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** The options with which a command finds a cluster, and prints what it has done. */
+/** The options that select a cluster and the output format of a command. */
 final class Cluster {
     static final ObjectMapper JSON = new ObjectMapper();
 
@@ -56,7 +56,7 @@ final class Cluster {
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    /** How to reach another program than the example server. */
+    /** The options for a program other than the example server. */
     private static final class Clients {
         @Option(
                 names = "--client",
@@ -96,7 +96,7 @@ final class Cluster {
         private Path trust = Path.of("");
     }
 
-    /** Names the expected form. */
+    /** Parses an endpoint; the error message gives the expected form. */
     private static final class ToEndpoint implements ITypeConverter<Endpoint> {
         @Override
         public Endpoint convert(String value) {
@@ -108,7 +108,7 @@ final class Cluster {
         }
     }
 
-    /** The cluster that the user has named. */
+    /** Connects to the cluster that the options select. */
     ClusterAccess connect() throws IOException {
         if (clients == null) {
             return http();
@@ -140,7 +140,7 @@ final class Cluster {
         }
     }
 
-    /** The example server that the user has named. */
+    /** The example server that the options select. */
     HttpAccess http() throws IOException {
         if (clients != null) {
             throw new IOException("this command needs an example server: use --server in place of --client");
@@ -159,7 +159,7 @@ final class Cluster {
         return command.commandLine().getOut();
     }
 
-    /** Prints a table, or if the user wants JSON, {@code document}. */
+    /** Prints {@code table}, or {@code document} with {@code --json}. */
     void print(JsonNode document, Table table) {
         out().print(isJson ? document.toPrettyString() + "\n" : table);
         out().flush();

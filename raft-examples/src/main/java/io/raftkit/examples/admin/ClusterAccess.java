@@ -5,12 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A running cluster. Each method throws an {@link IOException} with the reason if no server does what is asked. */
+/** A running cluster. Each method throws an {@link IOException} with the reason if the request fails. */
 interface ClusterAccess extends AutoCloseable {
     /** The members, the leader and the index of the configuration. */
     JsonNode members() throws IOException;
 
-    /** By its id, the role, log and connections of each server, and what is wrong. Without a role if it is silent. */
+    /** The role, log, connections and problems of each server, by id. A server that does not answer has no role. */
     ObjectNode servers() throws IOException;
 
     /** Adds a learner, which votes once it has caught up. */
@@ -18,10 +18,10 @@ interface ClusterAccess extends AutoCloseable {
 
     void remove(String id) throws IOException;
 
-    /** Lets another member lead; null for the most suitable one. */
+    /** Transfers leadership to member {@code id}; null selects the most suitable one. */
     void transferLeadership(@Nullable String id) throws IOException;
 
-    /** Has a server take a snapshot, and says up to where. */
+    /** Takes a snapshot on a server, and returns a text with its last index. */
     String takeSnapshot() throws IOException;
 
     @Override

@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP interface of an example server, which asks the others. */
+/** Accesses a cluster through the HTTP interface of one example server, which forwards requests to the others. */
 final class HttpAccess implements ClusterAccess {
-    /** A server answers a change of members within 8 s, or says that it continues. */
+    /** A server answers a membership change within 8 s, or reports that it is still in progress. */
     static final Duration LIMIT = Duration.ofSeconds(20);
 
     private final String server;
@@ -83,7 +83,7 @@ final class HttpAccess implements ClusterAccess {
     private JsonNode server(String id) {
         try {
             ObjectNode view = (ObjectNode) get("/ui/nodes/" + id);
-            return view.remove(List.of("matches", "stages")); // what only the page needs
+            return view.remove(List.of("matches", "stages")); // only the live page needs these
         } catch (IOException e) {
             return Cluster.JSON.createObjectNode().put("reason", "no answer");
         }
@@ -118,6 +118,6 @@ final class HttpAccess implements ClusterAccess {
 
     @Override
     public void close() {
-        // The JDK's client ends with its last request.
+        // The JDK's client releases its resources after its last request.
     }
 }

@@ -53,8 +53,8 @@ public final class LeaderCommand {
     }
 
     /**
-     * Returns the next leader. A transfer ends when the old one has stepped down: the election is not over then, and
-     * other servers may still name the old leader.
+     * Transfers leadership and returns the new leader. The transfer completes when the old leader has stepped down. The
+     * election is still running then, and other servers may still report the old leader.
      */
     static String handOver(ClusterAccess cluster, @Nullable String target, Duration limit)
             throws IOException, InterruptedException {

@@ -113,7 +113,7 @@ public final class MemberCommand {
         return remove(in, old);
     }
 
-    /** Empty if the node is no member. */
+    /** The suffrage of the node; empty if it is not a member. */
     private static String suffrage(ClusterAccess cluster, String id) throws IOException {
         return StreamSupport.stream(cluster.members().path("members").spliterator(), false)
                 .filter(member -> member.path("id").asText().equals(id))

@@ -1,4 +1,4 @@
-/** Commands that ask and steer a running cluster, over HTTP or through its ports for clients. */
+/** Commands that inspect and administer a running cluster, over HTTP or through its client ports. */
 @NullMarked
 package io.raftkit.examples.admin;
 

@@ -24,8 +24,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Three nodes to watch, crash and cut off, with a client that writes all the time. Their logs are on disk, and their
- * network is in memory, so that it can be cut.
+ * Three nodes that the user can watch, crash and disconnect, and a client that writes continuously. The logs are on
+ * disk. The network is in memory, so that it can be partitioned.
  */
 final class LiveDemo implements LiveCluster, AutoCloseable {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -67,7 +67,7 @@ final class LiveDemo implements LiveCluster, AutoCloseable {
         running.put(id, new Running(node, metrics, false));
     }
 
-    /** Writes through any node that runs. A write that fails is not repeated: the next one follows soon. */
+    /** Writes through any running node. A failed write is not retried, because the next one follows soon. */
     private void write() {
         writes++;
         Bytes command = Commands.set("key-" + writes % KEYS, Bytes.utf8("value " + writes));
@@ -108,7 +108,7 @@ final class LiveDemo implements LiveCluster, AutoCloseable {
                 network.connect(NodeId.of(id));
                 running.put(id, new Running(now.node(), now.metrics(), false));
             }
-            case RESTART -> {} // it runs
+            case RESTART -> {} // already running
         }
     }
 

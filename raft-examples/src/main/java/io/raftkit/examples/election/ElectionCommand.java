@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Starts three instances of {@link WebService}, stops the one that works, and kills the next. */
+/** Starts three instances of {@link WebService}, stops the active one, and kills its successor. */
 @Command(
         name = "election",
         description = {
@@ -157,7 +157,7 @@ public final class ElectionCommand implements Callable<Integer> {
         throw new IOException("waited " + MOST.toSeconds() + " s for " + what + ": see the logs");
     }
 
-    /** What an instance answers; empty if it does not. */
+    /** The response of an instance; empty if it does not answer. */
     private String ask(int port) {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port))
                 .timeout(Duration.ofSeconds(1))

@@ -243,8 +243,8 @@ public final class FileLog implements BlockingLog {
     }
 
     /**
-     * Appends a record. If the file cannot grow, it is left as it was, and the store tries again later. That is usually
-     * for want of space, which Java reports only as a text in the language of the system.
+     * Appends a record. If the file cannot grow, it is left as it was, and the store tries again later. The cause is
+     * usually a full disk, which Java reports only in a localized message.
      */
     private void write(ByteBuffer record) throws IOException {
         record.rewind().putLong(8, synced).putInt(4, checksum(end, record));

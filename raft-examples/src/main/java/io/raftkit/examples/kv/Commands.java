@@ -34,7 +34,7 @@ public final class Commands {
     private static final byte EXPECTED = 1;
     private static final byte OTHER = 2;
 
-    /** Begins the result of a refused command. No other result begins with it. */
+    /** The first byte of the result of a refused command. No other result begins with it. */
     private static final byte REFUSED = -1;
 
     private static final int HEADER_BYTES = 1 + Short.BYTES;
@@ -86,7 +86,9 @@ public final class Commands {
         return encode(WRITE, write.key(), write.encode());
     }
 
-    /** Changes nothing, but tells the store the time: pairs expire only when it gets a command. The result is empty. */
+    /**
+     * Only advances the time of the store, because pairs expire only when it applies a command. The result is empty.
+     */
     public static Bytes now() {
         return Bytes.wrap(new byte[] {NOW});
     }
@@ -125,8 +127,8 @@ public final class Commands {
     }
 
     /**
-     * Why the store has refused a command that it could not read, from the command's result; empty if the command was
-     * applied. A refused command changes nothing.
+     * Decodes from a command's result why the store refused it as unreadable; empty if the command was applied. A
+     * refused command changes nothing.
      */
     public static Optional<String> refusal(Bytes result) {
         return !result.isEmpty() && result.at(0) == REFUSED

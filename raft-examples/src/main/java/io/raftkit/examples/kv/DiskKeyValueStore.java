@@ -18,13 +18,13 @@ import org.mapdb.DB;
 import org.mapdb.Serializer;
 
 /**
- * The state machine of the key-value store, on disk. Its snapshots are those of a {@link KeyValueStore}, so a cluster
- * may have both.
+ * The state machine of the key-value store, on disk. It uses the snapshot format of {@link KeyValueStore}, so a cluster
+ * may mix both.
  */
 public final class DiskKeyValueStore extends MapDbStateMachine {
     private static final String MAP = "state";
 
-    /** The map of states that were written before pairs had versions. */
+    /** The name of the map in the old format, whose pairs have no versions. */
     private static final String FORMER_MAP = "pairs";
 
     private State contents;
@@ -42,7 +42,10 @@ public final class DiskKeyValueStore extends MapDbStateMachine {
         }
     }
 
-    /** Moves the pairs of a former map, in several commits if they are many. After a crash, the next start goes on. */
+    /**
+     * Migrates the pairs of an old map, in several commits if there are many. A restart after a crash continues the
+     * migration.
+     */
     private void convert(BTreeMap<String, byte[]> former) {
         former.entryIterator().forEachRemaining(pair -> {
             contents.put(pair.getKey(), Bytes.wrap(pair.getValue()), 0);

@@ -26,7 +26,7 @@ final class Interpreter {
      *
      * <p>A command that this version cannot read changes nothing, and its result says why: {@link Commands#refusal}. An
      * exception would stop every node, and again after each restart, because the command stays in the log. New kinds of
-     * commands are refused like unknown ones until all nodes know them; otherwise the nodes' states would differ.
+     * commands are refused like unknown ones until all nodes support them; otherwise the nodes' states would differ.
      */
     static Bytes apply(ApplyContext context, Bytes command, State state) {
         state.advance(context);
@@ -65,7 +65,7 @@ final class Interpreter {
         }
     }
 
-    /** Performs a write, unless its id says that it was performed before. */
+    /** Performs a write, unless a write with the same id was performed before. */
     private static Bytes once(Write write, Bytes command, State state) {
         if (write.id().isEmpty()) {
             return perform(write, state).encode();

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pairs that clients list in parts while they change. A list shows all pairs of the moment when it began: before a pair
- * changes that the list has not reached, the list keeps the old value.
+ * Pairs that clients can list in parts during concurrent writes. A list shows the pairs as they were when it began: it
+ * saves the old value of each pair that changes before the list reaches it.
  *
  * <pre>
  *   pairs        a=1 b=2 c=3
@@ -24,32 +24,32 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class ListedPairs implements Pairs {
-    /** A part ends when it exceeds this. */
+    /** A part ends when it exceeds this size. */
     private static final int MAX_PART_BYTES = 64 << 10;
 
-    /** If there are more lists, the one ends that has been read least recently. */
+    /** The limit for open lists. Beyond it, the least recently read list is ended. */
     static final int MAX_LISTS = 1024;
 
-    /** The heap that a kept pair needs besides its key and value. */
+    /** The heap overhead of a saved pair, in addition to its key and value. */
     private static final long OVERHEAD_BYTES = 128;
 
     private final Pairs pairs;
     private final long maxKeptBytes;
 
-    /** By the number that the client has chosen, the least recently read first. */
+    /** The open lists by their client-chosen number, the least recently read first. */
     private final Map<Long, Progress> lists = new LinkedHashMap<>();
 
     /**
      * Lists {@code pairs}, which are changed only through this object.
      *
-     * @param maxKeptBytes the size of the old values that all lists keep. Beyond it, the list ends that keeps most
+     * @param maxKeptBytes the limit for the old values of all lists. Beyond it, the list with the most bytes is ended
      */
     ListedPairs(Pairs pairs, long maxKeptBytes) {
         this.pairs = pairs;
         this.maxKeptBytes = maxKeptBytes;
     }
 
-    /** A list that keeps a sixteenth of the heap at most. */
+    /** Limits the old values to a sixteenth of the heap. */
     ListedPairs(Pairs pairs) {
         this(pairs, Runtime.getRuntime().maxMemory() / 16);
     }
@@ -59,10 +59,10 @@ final class ListedPairs implements Pairs {
         private final String prefix;
         private final Predicate<Bytes> isShown;
 
-        /** No key up to this one is needed any more. */
+        /** Keys up to this one are no longer needed. */
         private String reached;
 
-        /** The old values of keys that have changed since; empty if there was none. */
+        /** The old values of keys that have changed since the list began; empty if the key had no value. */
         private final TreeMap<String, Optional<Bytes>> old = new TreeMap<>();
 
         private long keptBytes;
@@ -132,12 +132,12 @@ final class ListedPairs implements Pairs {
         return part;
     }
 
-    /** Ends a list before its last part; nothing if it has ended. */
+    /** Ends a list before its last part; does nothing if it has already ended. */
     void end(long list) {
         lists.remove(list);
     }
 
-    /** Merges the present pairs with the old values, which take precedence. */
+    /** Merges the current pairs with the old values, which take precedence. */
     private Part read(Progress list) {
         List<Map.Entry<String, Bytes>> part = new ArrayList<>();
         Iterator<Map.Entry<String, Bytes>> rest = pairs.from(list.reached + '\0');

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
  * A key and its value.
  *
  * @param version greater than that of every earlier write; 0 if the value was written before all members of the cluster
- *     knew versions
- * @param expires the second since 1970 from which on the pair is gone; 0 for never
+ *     supported versions
+ * @param expires the expiry time in seconds since 1970; 0 for never
  */
 public record Pair(String key, Bytes value, long version, long expires) {
     private static final int HEADER_BYTES = 2 * Long.BYTES;
@@ -30,8 +30,8 @@ public record Pair(String key, Bytes value, long version, long expires) {
     }
 
     /**
-     * Whether this is the value with one of the tags, which are separated by commas. Any value also has the tag that it
-     * would have without a version.
+     * Whether this value matches one of the comma-separated tags. A value also matches the tag that it would have
+     * without a version.
      */
     boolean hasOneOf(String tags) {
         List<String> all = Stream.of(tags.split(",")).map(String::strip).toList();

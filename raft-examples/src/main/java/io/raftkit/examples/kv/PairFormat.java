@@ -13,8 +13,8 @@ import java.util.function.BiConsumer;
  * The encoding of snapshots and lists, big-endian: the format (byte), the number of entries (int), and for each the
  * length of the key (unsigned short), the key in UTF-8, the length of the value (int) and the value.
  *
- * <p>Format 1 has the keys and values of clients. Nodes write it until all members know versions. Format 2 has the
- * entries of a {@link State} as they are.
+ * <p>Format 1 has the keys and values of clients. Nodes write it until all members support versions. Format 2 has the
+ * raw entries of a {@link State}.
  */
 final class PairFormat {
     private static final int PLAIN = 1;
@@ -58,8 +58,8 @@ final class PairFormat {
     }
 
     /**
-     * Passes all entries to {@code target}, which may get some of them before this fails because the bytes are damaged
-     * or more follow.
+     * Passes all entries to {@code target}. Fails if the bytes are damaged or there are trailing bytes; {@code target}
+     * may have received some entries by then.
      */
     static void read(DataInputStream source, BiConsumer<String, Bytes> target) throws IOException {
         int format = source.readUnsignedByte();

@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * All pairs of one moment, read in parts. Each part is at most 64 KiB long, or has one large pair. Ask for the next one
- * when you have the last.
+ * A consistent list of all pairs, read in parts. Each part is at most 64 KiB long, or has one large pair. Request a
+ * part only after the previous one has arrived.
  */
 public final class PairList implements AutoCloseable {
     private final long number = ThreadLocalRandom.current().nextLong();
@@ -20,8 +20,8 @@ public final class PairList implements AutoCloseable {
     /**
      * A list that is read by queries.
      *
-     * @param first answers the first query, as fresh as the list has to be
-     * @param others answers the next queries by the same node, whatever its state
+     * @param first runs the first query, with the consistency that the list needs
+     * @param others runs the later queries on the local state of the same node
      */
     public PairList(Function<Bytes, CompletableFuture<Bytes>> first, Function<Bytes, CompletableFuture<Bytes>> others) {
         this.first = first;

@@ -31,7 +31,7 @@ public final class Queries {
 
     private static final Bytes ABSENT = Bytes.wrap(new byte[] {0});
 
-    /** Begins a result with pairs. The first second follows in which one of them expires (long, 0 for never). */
+    /** The first byte of a result with pairs. Their earliest expiry follows, in seconds (long, 0 for never). */
     private static final byte PRESENT = 1;
 
     /** Begins each part of a list, instead of {@link #PRESENT}, unless it is the last. */
@@ -50,11 +50,11 @@ public final class Queries {
     }
 
     /**
-     * Pairs whose key begins with {@code prefix} and comes after {@code after}; read the result with {@link #pairs}.
-     * There are none left if it is empty.
+     * Pairs whose key begins with {@code prefix} and comes after {@code after}; read the result with {@link #pairs}. An
+     * empty result means that no pairs are left.
      *
      * @param after the last key of the page before; empty for the first page
-     * @param limit the most pairs; a page with large values has fewer, but at least one
+     * @param limit the maximum number of pairs; a page with large values has fewer, but at least one
      */
     public static Bytes page(String prefix, String after, int limit) {
         byte[] beginning = prefix.getBytes(UTF_8);
@@ -108,7 +108,10 @@ public final class Queries {
         return result.at(0) == PRESENT ? Optional.of(result.slice(1)) : Optional.empty();
     }
 
-    /** Whether a pair in the result was to expire by {@code second}, but the store had no command since. */
+    /**
+     * Whether a pair in the result is due to expire by {@code second}, and remains only because no command was applied
+     * since.
+     */
     static boolean isOverdue(Bytes result, long second) {
         long first = result.equals(ABSENT) ? 0 : result.longAt(1);
         return first > 0 && first <= second;

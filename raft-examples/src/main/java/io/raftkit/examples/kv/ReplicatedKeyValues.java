@@ -20,7 +20,7 @@ public final class ReplicatedKeyValues implements KeyValues {
     private final Duration readLimit;
     private final Duration writeLimit;
 
-    /** The latest {@link Commands#now}, which all reads share that need one. Guarded by this object. */
+    /** The latest {@link Commands#now} proposal, shared by all reads that need one. Guarded by this object. */
     private @Nullable CompletableFuture<Bytes> now;
 
     /**
@@ -114,7 +114,10 @@ public final class ReplicatedKeyValues implements KeyValues {
         return new PairList(query -> elsewhere(read(query)), query -> elsewhere(node.query(query, Consistency.LOCAL)));
     }
 
-    /** Completes on another thread than the node's, which applies no commands while the caller handles many pairs. */
+    /**
+     * Completes on another thread, because the node's thread could not apply commands while the caller handles many
+     * pairs.
+     */
     private static CompletableFuture<Bytes> elsewhere(CompletableFuture<Bytes> answer) {
         return answer.thenApplyAsync(Function.identity());
     }
@@ -129,8 +132,8 @@ public final class ReplicatedKeyValues implements KeyValues {
     }
 
     /**
-     * Reads pairs. They expire by the time of the log, which stands still without writes. So if one should have
-     * expired by the clock of this node, the log first gets an entry with the time.
+     * Reads pairs. Expiry uses the time of the log, which advances only with writes. If a pair has expired by this
+     * node's clock, this first appends an entry with the current time.
      */
     private CompletableFuture<Bytes> read(Bytes query) {
         return readOnce(query)

@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes commands through a session, which applies each once and knows its outcome although the leader dies. While
- * none can be opened, for instance because a member runs a version without sessions, commands are proposed directly.
+ * Proposes commands through a session, which applies each once and reports its outcome even if the leader fails. While
+ * no session can be opened, for instance because a member runs a version without sessions, commands are proposed
+ * directly.
  */
 final class SessionWrites {
     private static final long PAUSE_SECONDS = 5;
@@ -53,7 +54,7 @@ final class SessionWrites {
         return present;
     }
 
-    /** Opens a session. If that fails, commands do without until another attempt has succeeded. */
+    /** Opens a session. If that fails, commands are proposed directly until a later attempt succeeds. */
     private CompletableFuture<@Nullable Session> open() {
         return Session.open(node).handle((opened, failure) -> {
             if (opened != null) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a key-value store: pairs, the results of writes that have an id, and the time. Everything expires by the
- * time of the log, so it is gone at the same entry on every node.
+ * time of the log, so it expires at the same entry on every node.
  *
  * <p>All of it is in one sorted map, whose keys begin with the kind of the entry:
  *
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *   v, key of a pair         the pair's value
  * </pre>
  *
- * <p>Until all members know versions, there are only pairs without version and expiry, and no time.
+ * <p>Until all members support versions, there are only pairs without version and expiry, and no time.
  */
 final class State {
     static final String TIME = "t";
@@ -36,13 +36,16 @@ final class State {
     /** How long the result of a write is kept for its id. All nodes must agree on this, and on the next two. */
     static final int ANSWER_SECONDS = 600;
 
-    /** The most results. Each takes up to 400 bytes of heap, so all together 64 MiB. */
+    /** The limit for stored results. Each takes up to 400 bytes of heap, 64 MiB in total. */
     static final int MAX_ANSWERS = 160_000;
 
-    /** The most expired entries to remove with one command, so that none takes long. They are hidden meanwhile. */
+    /**
+     * The limit for expired entries that one command removes, to keep it short. Expired entries are hidden until they
+     * are removed.
+     */
     private static final int MAX_REMOVED = 200;
 
-    /** Seconds in the keys of expiries begin again after an hour: MapDB never uses the space between old keys again. */
+    /** The seconds in expiry keys wrap around after an hour, because MapDB never reuses the space between old keys. */
     private static final int TURN_SECONDS = 3600;
 
     private static final long MICROS_PER_SECOND = 1_000_000;
@@ -50,10 +53,10 @@ final class State {
 
     private final ListedPairs map;
 
-    /** The time of the last command, in microseconds since 1970; 0 if not all members know versions. */
+    /** The time of the last command, in microseconds since 1970; 0 if not all members support versions. */
     private long now;
 
-    /** Nothing is left that expired up to this second. */
+    /** All entries that expired up to this second have been removed. */
     private long removedUpTo;
 
     private int answers;
@@ -71,7 +74,7 @@ final class State {
         }
     }
 
-    /** Completes the map, which lacks the time otherwise. */
+    /** Writes the time and counters into the map, which does not contain them otherwise, and returns the map. */
     Pairs save() {
         if (hasVersions()) {
             ByteBuffer saved = ByteBuffer.allocate(2 * Long.BYTES + 2 * Integer.BYTES);
@@ -81,12 +84,12 @@ final class State {
         return map;
     }
 
-    /** Whether all members have said that they know versions, expiry and {@link Write}. */
+    /** Whether all members have declared support for versions, expiry and {@link Write}. */
     boolean hasVersions() {
         return now > 0;
     }
 
-    /** Goes on to the time of a command, and removes what has expired. */
+    /** Advances the time to that of a command, and removes expired entries. */
     void advance(ApplyContext context) {
         if (hasVersions() || context.applicationVersion() >= Commands.VERSION) {
             boolean isFirst = !hasVersions();
@@ -117,7 +120,7 @@ final class State {
         }
     }
 
-    /** The first entries that were to expire in this second, or whole turns earlier or later, and have expired. */
+    /** The first expired entries whose expiry is {@code second}, modulo {@link #TURN_SECONDS}. */
     private List<String> expiredIn(long second, int limit) {
         String prefix = expiryKey(second, "");
         List<String> expired = new ArrayList<>();
@@ -163,7 +166,7 @@ final class State {
         return existed && !isExpired(expiry);
     }
 
-    /** Returns when the present entry was to expire; 0 for never. */
+    /** Returns the expiry of the current entry; 0 for never. */
     private long forgetExpiry(String key) {
         Bytes stored = expiries == 0 ? null : map.get(key);
         long expiry = stored == null ? 0 : Pair.expiryIn(stored);
@@ -226,7 +229,7 @@ final class State {
         return expiries == 0 ? 0 : second() + 1;
     }
 
-    /** What was kept for the id of a write; null if that was nothing, or too long ago. */
+    /** The stored result for the id of a write; null if there is none or it has expired. */
     @Nullable
     Bytes answer(String id) {
         Bytes answer = entry(answerKey(id));

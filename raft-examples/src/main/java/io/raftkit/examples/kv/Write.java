@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param value null to delete the pair
  * @param expected the {@linkplain Pair#tag tag} of the value to change, or several, separated by commas; or {@link
  *     #ANY_VALUE}, {@link #NO_VALUE}, or empty for no condition
- * @param secondsToLive how long the pair exists, at most a second longer; 0 for ever
+ * @param secondsToLive the lifetime of the pair, which may be exceeded by up to a second; 0 for no expiry
  * @param id another write with the same id changes nothing, and gets the result of the first; empty for none, at most
  *     {@link #MAX_ID_BYTES} of UTF-8
  */
@@ -53,8 +53,8 @@ public record Write(String key, @Nullable Bytes value, String expected, int seco
     }
 
     /**
-     * What follows the key in the command: whether there is a value (1 or 0), the time to live (int), the tag and the
-     * id (each after its length, an unsigned short), and the value.
+     * Encodes the part of the command after the key: whether there is a value (1 or 0), the time to live (int), the tag
+     * and the id (each after its length, an unsigned short), and the value.
      */
     Bytes encode() {
         byte[] tag = expected.getBytes(UTF_8);

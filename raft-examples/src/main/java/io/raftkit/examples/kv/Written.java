@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * @param version of the new value, see {@link Pair#version}; 0 if there is none
  */
 public record Written(Outcome outcome, long version) {
-    /** What has happened. */
+    /** The outcome of a write. */
     public enum Outcome {
         /** The pair was changed. */
         DONE(0),
@@ -18,14 +18,14 @@ public record Written(Outcome outcome, long version) {
         ABSENT(1),
         /** The condition was false, so nothing was changed. */
         OTHER_VALUE(2),
-        /** The id belongs to another write, so nothing was changed. */
+        /** The id was already used by a different write, so nothing was changed. */
         OTHER_WRITE(3),
-        /** The store keeps as many ids as it may, so nothing was changed. */
+        /** The store has reached its limit of ids, so nothing was changed. */
         TOO_MANY_IDS(4),
-        /** A member of the cluster runs a version that cannot do this, so nothing was changed. */
+        /** A member runs a version that does not support this write, so nothing was changed. */
         NOT_YET_POSSIBLE(5);
 
-        /** Stands for the outcome in stored results. */
+        /** The code of the outcome in stored results. */
         private final byte code;
 
         Outcome(int code) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * no token must not come from a web page of another site.
  */
 final class AccessTokens {
-    /** Some editors write it at the beginning of a file. */
+    /** Some editors write this at the beginning of a file. */
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private static final int MIN_CHARACTERS = 16;
@@ -34,7 +34,7 @@ final class AccessTokens {
 
     private final boolean isOnLoopback;
 
-    /** Whether requests without a token may come from any page, and under any name of the server. */
+    /** Whether requests without a token may come from any web page and use any host name for the server. */
     private final boolean isOpen;
 
     private AccessTokens(byte @Nullable [] admin, byte @Nullable [] client, HostPort http, boolean isOpen) {
@@ -57,7 +57,7 @@ final class AccessTokens {
      *     listens on loopback, and to refuse it otherwise
      * @param client the file with the clients' token; null to allow other requests without a token
      * @param http the address at which the server listens
-     * @param isOpen whether requests without a token may come from web pages, and under any name of the server
+     * @param isOpen whether requests without a token may come from web pages, and use any host name for the server
      * @throws BadInputException if a file cannot be read or has no valid token
      */
     static AccessTokens read(@Nullable Path admin, @Nullable Path client, HostPort http, boolean isOpen) {
@@ -107,11 +107,11 @@ final class AccessTokens {
     /** The refusal of a request; empty if the request is allowed. */
     Optional<HttpResponse> refusal(HttpRequest request) {
         if (LivePage.isPage(request.rawPath()) && request.method().equals("GET")) {
-            return Optional.empty(); // it has no data, and asks for a token itself
+            return Optional.empty(); // the page contains no data, and prompts for a token
         }
         boolean isAdminPath = MemberRoutes.includes(request.rawPath()) || Routes.isSnapshot(request.rawPath());
         boolean isAdministration = isAdminPath && !request.method().equals("GET");
-        // Behind a proxy on this host, every request seems to come from it.
+        // Behind a proxy on this host, every request seems to come from this host.
         if (isAdministration && admin == null && (client != null || !isOnLoopback)) {
             return forbidden("this server allows no changes of members or leader, and no snapshots, without a token of"
                     + " their own: start it with --admin-token-file");

@@ -40,7 +40,7 @@ final class Announcements {
         this.timer = timer;
     }
 
-    /** Notes a new configuration. Every node does, because any may lead when the time is over. */
+    /** Records a new configuration. Every node does this, because any node may be the leader when the hour ends. */
     void configured(Configuration configuration) {
         configuration.members().stream()
                 .filter(Announcements::isAwaited)

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Connections on which the server waits for the client. Each wait is limited in time, and all together in number or
- * size. Beyond that limit, the address that uses most of it loses its longest wait: other hosts are not affected, and a
- * client that acts at once is served even if others on its host do not.
+ * Connections on which the server waits for the client. Each wait has a timeout, and the total number or size of the
+ * waits is limited. Beyond that limit, the oldest wait of the address with the largest share is aborted. So other hosts
+ * are not affected, and a fast client is served even if other clients on its host are slow.
  */
 final class ClientWaits {
     /** A connection that waits for its client. */
@@ -19,13 +19,13 @@ final class ClientWaits {
         /** The client's address. */
         InetAddress address();
 
-        /** The wait has taken too long, or others need its place. It is no longer counted. */
+        /** Called when the wait has timed out or was evicted to make room for others. It is no longer counted. */
         void givenUp(boolean isTooLong);
     }
 
     private record Wait(long size, long until) {}
 
-    /** The waits for one address, the longest first. */
+    /** The waits of one address, the oldest first. */
     private static final class Host {
         private final Map<Waiting, Wait> waits = new LinkedHashMap<>();
         private long size;
@@ -42,9 +42,9 @@ final class ClientWaits {
     private long size;
 
     /**
-     * No waits.
+     * Creates an empty set of waits.
      *
-     * @param limit the sum of their sizes
+     * @param limit the limit for the sum of their sizes
      * @param clock in nanoseconds
      */
     ClientWaits(long limit, Duration patience, LongSupplier clock) {
@@ -53,7 +53,7 @@ final class ClientWaits {
         this.clock = clock;
     }
 
-    /** Begins a wait. Others may be given up for it, or it itself. */
+    /** Begins a wait. If that exceeds the limit, waits are aborted, possibly including this one. */
     void begin(Waiting client, long itsSize) {
         Host host = hosts.computeIfAbsent(client.address(), address -> new Host());
         host.waits.put(client, new Wait(itsSize, clock.getAsLong() + patience));
@@ -80,7 +80,7 @@ final class ClientWaits {
         }
     }
 
-    /** Gives up all waits that have taken too long. */
+    /** Aborts all waits that have timed out. */
     void expire() {
         long now = clock.getAsLong();
         hosts.values().stream()

@@ -41,7 +41,7 @@ record ClusterNode(int id, HostPort address, HostPort http) {
         return new HostPort(HostPort.LOOPBACK, FIRST_HTTP_PORT + id);
     }
 
-    /** Where the other servers reach it by HTTP; empty if they are on other hosts, and it serves only its own. */
+    /** The HTTP address for other servers; empty if they are on other hosts and this node serves only its own host. */
     Optional<HostPort> httpForOthers() {
         if (http.isEveryAddress()) {
             return Optional.of(new HostPort(address.host(), http.port()));

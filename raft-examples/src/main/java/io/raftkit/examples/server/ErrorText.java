@@ -7,7 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** What went wrong, in words. The messages of many Java exceptions name only a file. */
+/** Describes failures for users. The messages of many Java exceptions contain only a file name. */
 public final class ErrorText {
     private ErrorText() {}
 

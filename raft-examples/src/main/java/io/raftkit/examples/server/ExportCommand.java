@@ -14,7 +14,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Copies the state of a server into a file: its newest snapshot, or if there is none, the state that its log has. */
+/**
+ * Copies the state of a server into a file: its newest snapshot, or if there is none, the state computed from its log.
+ */
 @Command(
         name = "export",
         description = {

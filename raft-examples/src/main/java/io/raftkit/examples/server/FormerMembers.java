@@ -12,10 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/**
- * The nodes that this one has seen as members, and that were removed since. They are in a file, so that a restart does
- * not forget them.
- */
+/** The removed nodes that this node has seen as members. They are stored in a file, so that they survive a restart. */
 final class FormerMembers {
     private final Path file;
     private final Set<NodeId> removed = new TreeSet<>();
@@ -39,7 +36,7 @@ final class FormerMembers {
         return removed.contains(id);
     }
 
-    /** Notes a new configuration of the cluster. */
+    /** Records a new configuration of the cluster. */
     synchronized void configured(Configuration configuration) {
         Set<NodeId> present =
                 configuration.endpoints().stream().map(Endpoint::id).collect(Collectors.toUnmodifiableSet());

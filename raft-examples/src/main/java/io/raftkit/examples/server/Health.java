@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * </ul>
  */
 final class Health {
-    /** Without a leader for so long, a node counts as ready. An election takes a few seconds at most. */
+    /** A node counts as ready after this time without a leader. An election takes a few seconds at most. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
     /** All paths of probes begin with this. */

@@ -43,7 +43,7 @@ record HostPort(String host, int port) {
         return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
     }
 
-    /** Whether a server that listens there does so at all addresses of its host. */
+    /** Whether this is a wildcard address, which stands for all addresses of the host. */
     boolean isEveryAddress() {
         InetSocketAddress address = socketAddress();
         return !address.isUnresolved() && address.getAddress().isAnyLocalAddress();

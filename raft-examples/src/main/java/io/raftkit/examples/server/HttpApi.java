@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class HttpApi implements AutoCloseable {
     private static final int BACKLOG = 256;
 
-    /** Bytes of the request line, which may contain a value. A shell passes no longer argument to {@code curl}. */
+    /**
+     * The limit for the request line, which may contain a value. A shell cannot pass a longer argument to {@code curl}.
+     */
     private static final int MAX_LINE_BYTES = 128 << 10;
 
     private static final int MAX_HEADER_BYTES = 32 << 10;

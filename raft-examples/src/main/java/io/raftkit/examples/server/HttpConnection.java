@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 final class HttpConnection extends ChannelInboundHandlerAdapter implements ClientWaits.Waiting {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-    /** How far the answer to the present request is. */
+    /** The progress of the response to the current request. */
     private enum Answer {
         UNDECIDED,
         BEING_SENT,
@@ -72,10 +72,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     /** Not handled yet: a client may send its next request before it has the answer. */
     private final Deque<HttpObject> received = new ArrayDeque<>();
 
-    /** What the server waits for; null while it processes a request. */
+    /** The kind of wait that this connection is in; null while the server processes a request. */
     private @Nullable ClientWaits wait;
 
-    /** What follows the part of the body that is being sent; null if that is all. */
+    /** The remaining parts of the response body; null if there are none. */
     private HttpResponse.@Nullable Rest rest;
 
     private HttpRequest request = new HttpRequest("GET", "/", null, Bytes.EMPTY);
@@ -125,7 +125,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    /** Cuts a slow upload with an answer, and closes the connection of a client that is silent or does not read. */
+    /** Aborts a slow upload with a response, or closes the connection of a client that is idle or does not read. */
     @Override
     public void givenUp(boolean isTooLong) {
         boolean isUpload = limits.uploads.equals(wait);
@@ -162,7 +162,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         handleReceived();
     }
 
-    /** Handles what has been received up to the next request, which waits until the present one is answered. */
+    /** Handles received data up to the next request, which waits until the current one is answered. */
     private void handleReceived() {
         if (isHandling) {
             return; // called by an answer that was ready at once: the loop below continues
@@ -216,7 +216,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    /** Sets the present request, or returns why its path cannot be read. */
+    /** Sets the current request, or returns an error response if its path cannot be parsed. */
     private Optional<HttpResponse> read(io.netty.handler.codec.http.HttpRequest head) {
         Map<String, String> headers = new HashMap<>();
         head.headers()
@@ -279,7 +279,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    /** Probes do not count as concurrent requests: a supervisor must not restart a server because it has many. */
+    /** Probes do not count as concurrent requests, so that a supervisor does not restart a server for being busy. */
     private boolean isProbe() {
         return request.rawPath().startsWith(Health.PATHS);
     }
@@ -338,7 +338,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
     }
 
-    /** Sends a part of the answer, and goes on when the client has received it. */
+    /** Sends a part of the response, and continues when the client has received it. */
     private void send(Object part, int bytes, Runnable next) {
         ChannelFuture sent = channel.writeAndFlush(part);
         if (!sent.isDone()) {
@@ -365,7 +365,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private void sendRest(@Nullable Bytes part, @Nullable Throwable failure) {
         if (part == null) {
             LOG.info("cut the answer to {}: {}", request, failure == null ? "" : ErrorText.of(failure));
-            // Otherwise a client without chunks would take the end of the connection for the end of the body.
+            // Otherwise a client without chunked encoding would mistake the close for the end of the body.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             channel.close();
         } else if (part.isEmpty()) {

@@ -16,7 +16,7 @@ final class HttpLimits {
     static final int MAX_CONCURRENT = 1024;
     static final int MAX_SILENT = 1024;
 
-    /** What a connection needs besides a body. */
+    /** The memory that a connection needs in addition to a body. */
     static final int CONNECTION_BYTES = 16 << 10;
 
     /** Connections without a request. */
@@ -38,7 +38,7 @@ final class HttpLimits {
         answers = new ClientWaits(bytes, PATIENCE, clock);
     }
 
-    /** Ends all waits that have taken too long. Call it about once a second. */
+    /** Aborts all waits that have timed out. Call it about once a second. */
     void expire() {
         silent.expire();
         uploads.expire();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param status the HTTP status
  * @param headers {@code Content-Type} and others
  * @param body may be empty
- * @param rest what follows {@code body}; null if that is all
+ * @param rest the parts after {@code body}; null if there are none
  */
 record HttpResponse(
         int status,
@@ -46,7 +46,7 @@ record HttpResponse(
         /** The next part; empty after the last. */
         CompletableFuture<Bytes> next();
 
-        /** The client has disconnected. Also called after the last part. */
+        /** Called when the client has disconnected, or after the last part. */
         @Override
         void close();
     }
@@ -56,7 +56,7 @@ record HttpResponse(
         this(status, headers, body, null);
     }
 
-    /** This response, with more behind its body. */
+    /** This response, with further parts after its body. */
     HttpResponse followedBy(Rest more) {
         return new HttpResponse(status, headers, body, more);
     }

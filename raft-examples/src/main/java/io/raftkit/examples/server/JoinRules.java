@@ -14,11 +14,11 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Which nodes may join a cluster of servers that have not been added by an administrator.
+ * The rules for nodes that ask to join without having been added by an administrator.
  *
  * @param tokens digests of the tokens that let a node join; this node proves that it has the first
  * @param isTokenNeeded whether a node needs one of them
- * @param isAnnouncementNeeded whether no node may join that has not been added
+ * @param isAnnouncementNeeded whether a node must be added before it may join
  * @param mayReturn whether a node that was removed may join like a new one
  */
 record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAnnouncementNeeded, boolean mayReturn) {
@@ -66,7 +66,7 @@ record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAnnouncem
         return MessageDigest.isEqual(presented.toByteArray(), sign(token, applicant));
     }
 
-    /** Valid for this disk of this node alone, and does not reveal the token. */
+    /** The signature is valid only for this node and incarnation, and does not reveal the token. */
     private static byte[] sign(byte[] token, Member applicant) {
         String text = "join " + applicant.endpoint() + " " + applicant.incarnation();
         try {

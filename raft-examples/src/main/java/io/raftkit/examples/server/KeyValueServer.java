@@ -52,10 +52,10 @@ final class KeyValueServer implements AutoCloseable {
 
     private static final int MAX_PAIR_BYTES = 1 << 20;
 
-    /** What a command has besides the pair: the headers of the request, and its place in a session. */
+    /** The size of a command in addition to the pair: the request headers and the session header. */
     private static final int MAX_EXTRA_BYTES = 1 << 10;
 
-    /** Where a server stores its data, and {@linkplain RaftNodeBuilder#newestFeatures in which format}. */
+    /** The storage settings of a server, including its {@linkplain RaftNodeBuilder#newestFeatures format}. */
     record Storage(Path directory, StatePlace place, int newestFeatures) {}
 
     private final Storage storage;
@@ -67,7 +67,7 @@ final class KeyValueServer implements AutoCloseable {
 
     private final ActiveSnapshots snapshots = new ActiveSnapshots(System::nanoTime);
 
-    /** Why this new node does not take part, and what to do; null if nothing is wrong. */
+    /** The reason why this new node does not take part, and the remedy; null if there is no problem. */
     private volatile @Nullable String obstacle;
 
     /** Set before the node starts. */
@@ -75,7 +75,7 @@ final class KeyValueServer implements AutoCloseable {
 
     private volatile boolean isDiskFull;
 
-    /** Whether others have told this node that it was removed. Its own log may lack the entry that has done so. */
+    /** Whether another node has reported that this node was removed. Its own log may lack the entry that removed it. */
     private volatile boolean isRemoved;
 
     private KeyValueServer(Storage storage) {

@@ -5,7 +5,7 @@ import io.raftkit.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Passes changes of members and leader on to the leader, so that clients can send them to any server.
+ * Forwards membership changes and leadership transfers to the leader, so that clients can send them to any server.
  *
  * @param next answers all other requests, and refuses changes if the leader's HTTP address is unknown
  */

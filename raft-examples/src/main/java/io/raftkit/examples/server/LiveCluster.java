@@ -10,24 +10,24 @@ public interface LiveCluster {
     /** A running node. */
     record Running(RaftNode node, MeterRegistry metrics, boolean isCut) {}
 
-    /** What the page can do to a node. */
+    /** The actions that the page can apply to a node. */
     enum Action {
-        /** Ends it without warning. */
+        /** Crashes the node. */
         CRASH,
-        /** Starts it again with its data. */
+        /** Restarts the node with its data. */
         RESTART,
-        /** Disconnects it from all others. */
+        /** Disconnects the node from all others. */
         CUT,
-        /** Connects it again. */
+        /** Reconnects the node. */
         HEAL
     }
 
     /** The ids of all nodes, in order. */
     List<String> ids();
 
-    /** The node with this id, if it runs. */
+    /** The node with this id, if it is running. */
     Optional<Running> running(String id);
 
-    /** Does something to a node; nothing if that has no meaning now, such as a restart of a running node. */
+    /** Applies an action to a node. Ignores an action that does not apply, such as a restart of a running node. */
     void control(String id, Action action);
 }

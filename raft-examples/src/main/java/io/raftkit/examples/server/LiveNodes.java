@@ -11,9 +11,9 @@ interface LiveNodes {
     /** Whether the page offers to crash, restart, cut off and heal nodes. */
     boolean canControl();
 
-    /** The state of a node as {@link NodeView}, or a problem if it does not run. */
+    /** The state of a node as {@link NodeView}, or an error response if it is not running. */
     CompletableFuture<HttpResponse> view(String id, HttpRequest request);
 
-    /** Does {@code crash}, {@code restart}, {@code cut} or {@code heal} to a node. */
+    /** Applies {@code crash}, {@code restart}, {@code cut} or {@code heal} to a node. */
     CompletableFuture<HttpResponse> control(String id, String action);
 }

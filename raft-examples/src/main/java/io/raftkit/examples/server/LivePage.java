@@ -46,7 +46,7 @@ final class LivePage implements RequestHandler {
         this.others = others;
     }
 
-    /** Whether the path is one of these. A path with an equals sign sets a pair instead. */
+    /** Whether this handler serves the path. A path with an equals sign sets a pair instead. */
     private static boolean includes(String path) {
         return path.indexOf('=') < 0 && (isPage(path) || path.startsWith(PAGE + "/"));
     }

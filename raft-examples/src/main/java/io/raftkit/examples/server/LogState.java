@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The state that a log leads to, if it begins with the first entry of the cluster.
+ * The state computed from a log that begins with the first entry of the cluster.
  *
  * <p>Reads the log twice, without a lock, so that a server may write it meanwhile: first to see which entries later
  * writes have replaced, then to apply the others.

@@ -90,7 +90,7 @@ final class MemberRoutes {
                 : notAllowed(request, "DELETE");
     }
 
-    /** The member with this id, which another program may have added, or the id of a server that is no member. */
+    /** The id of the matching member, which another program may have added, or else the id of a non-member server. */
     private NodeId id(String text) {
         return administration.status().configuration().endpoints().stream()
                 .map(Endpoint::id)

@@ -15,8 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 
 /**
- * Passes requests on to other servers: at their HTTP addresses in the cluster file, or at those that they tell when
- * they connect. A request is passed on once: the other server answers it or refuses it.
+ * Forwards requests to other servers, at the HTTP addresses in the cluster file or those that they advertise when they
+ * connect. A request is forwarded only once: the other server answers or refuses it.
  */
 final class OtherServers {
     private static final String PASSED_ON = "Raftkit-Passed-On";
@@ -39,7 +39,7 @@ final class OtherServers {
     /**
      * The servers of a cluster.
      *
-     * @param told the HTTP address that a server has told, if it is connected
+     * @param told the HTTP address that a server has advertised, if it is connected
      */
     OtherServers(ServerPlan plan, Function<NodeId, Optional<String>> told) {
         this.told = told;
@@ -63,7 +63,7 @@ final class OtherServers {
         }
     }
 
-    /** Passes a request on with its token; empty if the address is unknown, or another server has passed it on. */
+    /** Forwards a request with its token; empty if the address is unknown, or the request was already forwarded. */
     Optional<CompletableFuture<HttpResponse>> passOn(NodeId to, HttpRequest request) {
         HostPort address = address(to).orElse(null);
         if (address == null || request.header(PASSED_ON) != null) {

@@ -9,7 +9,7 @@ import java.net.URLEncoder;
  *
  * @param prefix the beginning of the keys
  * @param after the last key of the page before
- * @param limit the most pairs
+ * @param limit the maximum number of pairs
  * @param etags whether to show the {@code ETag} of each pair
  */
 record PageQuery(String prefix, String after, int limit, boolean etags) {

@@ -32,7 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Begins a new cluster with the most complete survivor of a lost majority. */
+/** Creates a new cluster from the most complete survivor after the majority is lost. */
 @Command(
         name = "recover",
         description = {

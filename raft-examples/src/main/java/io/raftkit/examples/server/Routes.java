@@ -40,7 +40,7 @@ final class Routes implements RequestHandler {
     /**
      * Routes to {@code store}.
      *
-     * @param documents what {@code GET} returns at further paths
+     * @param documents the responses to {@code GET} at further paths
      * @param snapshots takes a snapshot
      * @param members the routes for members and leadership
      * @param maxValueBytes the largest accepted value

@@ -94,7 +94,7 @@ final class SecurityFlags {
         return tokens;
     }
 
-    /** The rules for nodes that ask this one to join. */
+    /** The rules for nodes that send a join request to this node. */
     JoinRules joining() {
         List<byte[]> tokens = new ArrayList<>();
         if (joinToken != null) {

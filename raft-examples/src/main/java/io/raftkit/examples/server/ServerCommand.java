@@ -155,7 +155,7 @@ public final class ServerCommand implements Callable<Integer> {
         }
     }
 
-    /** Closes the server when the process receives a signal to end. The JVM would exit with 143 even after success. */
+    /** Closes the server on a termination signal. By default, the JVM would exit with 143 even after a clean stop. */
     private static void stop(KeyValueServer server) {
         server.close();
         if (!server.failure().isDone()) {

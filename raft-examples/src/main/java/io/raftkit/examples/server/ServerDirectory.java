@@ -51,7 +51,7 @@ final class ServerDirectory implements AutoCloseable {
 
     /**
      * Opens a directory without data, to import data into it. No server starts there until {@link #importedBy} is
-     * called: it would found a new, empty cluster. An import that has failed may be repeated.
+     * called: it would bootstrap a new, empty cluster. A failed import may be repeated.
      *
      * @throws BadInputException if the directory contains data, is in use, or cannot be written
      */
@@ -193,8 +193,8 @@ final class ServerDirectory implements AutoCloseable {
     }
 
     /**
-     * Moves the data into a directory below this one, so that the node can start with empty stores. The owner goes
-     * first: if the move is interrupted, no server starts here.
+     * Moves the data into a subdirectory, so that the node can start with empty stores. The owner file is moved first,
+     * so that no server starts here if the move is interrupted.
      */
     Path setAside(String name) throws IOException {
         Path aside = Files.createDirectories(path.resolve(ASIDE + name));
@@ -206,7 +206,7 @@ final class ServerDirectory implements AutoCloseable {
         return aside;
     }
 
-    /** Deletes a directory with all that is in it, if it exists. */
+    /** Deletes a directory recursively, if it exists. */
     static void delete(Path directory) throws IOException {
         if (Files.exists(directory)) {
             try (Stream<Path> files = Files.walk(directory)) {

@@ -8,7 +8,7 @@ import io.raftkit.model.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What a server's live page shows: its own node, and the others as their servers describe them. */
+/** The nodes on a server's live page: its own node, and the others as their servers report them. */
 record ServerNodes(RaftNode node, ServerMetrics metrics, OtherServers others) implements LiveNodes {
     @Override
     public List<String> ids() {

@@ -65,7 +65,7 @@ record ServerPlan(
         }
     }
 
-    /** The same, but for the address for HTTP clients. */
+    /** A copy with another address for HTTP clients. */
     ServerPlan withHttp(HostPort http) {
         return new ServerPlan(new ClusterNode(self.id(), self.address(), http), others, file);
     }

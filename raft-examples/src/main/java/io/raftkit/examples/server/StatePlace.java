@@ -4,7 +4,7 @@ import io.raftkit.examples.kv.DiskKeyValueStore;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.spi.StateMachine;
 
-/** Where a server keeps its pairs. The members of a cluster may differ in that. */
+/** The kind of storage for a server's pairs. The members of a cluster may use different kinds. */
 enum StatePlace {
     HEAP,
     DISK;

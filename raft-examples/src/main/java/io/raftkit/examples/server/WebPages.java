@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes requests that a web page of another site makes a browser send. Without tokens, a server on loopback trusts
- * every process of its host, and so the browser of each user; a page must not use that.
+ * Detects requests that a browser sends for a page of another site. Without tokens, a server on loopback trusts every
+ * process of its host, including browsers, so it must refuse such requests.
  */
 final class WebPages {
     private static final Pattern AUTHORITY = Pattern.compile("(\\[[^\\[\\]]*]|[^:]*)(:[0-9]*)?");
@@ -19,8 +19,8 @@ final class WebPages {
     private WebPages() {}
 
     /**
-     * Why a request must be refused that reached a server on loopback under a foreign name: the owner of a
-     * name can let it point to loopback, and then a browser takes the server for the owner's (DNS rebinding).
+     * The reason to refuse a request that reached a server on loopback under a foreign host name. The owner of a name
+     * can point it to loopback, and a browser then treats the server as part of the owner's site (DNS rebinding).
      *
      * @param own the name with which the server was configured
      */
@@ -31,7 +31,7 @@ final class WebPages {
                 : Optional.of("this server is asked as localhost or by its address, not by another name");
     }
 
-    /** Why a request of another site's page must be refused. Following a link is allowed. */
+    /** The reason to refuse a request from a page of another site. Following a link is allowed. */
     static Optional<String> crossSite(HttpRequest request) {
         boolean isLink = request.method().equals("GET") && "navigate".equals(request.header("Sec-Fetch-Mode"));
         boolean isForeign = "cross-site".equals(request.header("Sec-Fetch-Site")) || hasForeignOrigin(request);

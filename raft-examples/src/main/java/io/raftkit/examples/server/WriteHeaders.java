@@ -6,7 +6,7 @@ import io.raftkit.model.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the headers of a request say about the write: {@code If-Match} and {@code If-None-Match} (RFC 9110, section 13),
+ * Parses the request headers that control a write: {@code If-Match} and {@code If-None-Match} (RFC 9110, section 13),
  * {@code TTL} in seconds, and {@code Idempotency-Key}.
  */
 final class WriteHeaders {
