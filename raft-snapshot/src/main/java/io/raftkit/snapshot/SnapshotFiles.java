@@ -86,7 +86,7 @@ final class SnapshotFiles {
         return Optional.empty();
     }
 
-    /** Says that the directory cannot be used by {@code other}. */
+    /** The exception for a directory that {@code other} must not use, because it belongs to {@code owner}. */
     StorageException belongTo(Object owner, Object other) {
         return new StorageException(
                 "the snapshots in " + directory + " belong to " + owner + ": give " + other + " its own directory");
@@ -141,9 +141,9 @@ final class SnapshotFiles {
     }
 
     /**
-     * Makes the names of all complete snapshots durable, also if an earlier sync of the directory has failed: what that
-     * has lost, a later sync does not write, unless the files are renamed again. After a crash, the next call
-     * continues.
+     * Makes the names of all complete snapshots durable, even if an earlier sync of the directory failed. A later sync
+     * does not write the renames that a failed sync dropped, so the files are renamed again. After a crash, the next
+     * call continues.
      */
     void syncAgain() throws IOException {
         for (Path file : newestFirst()) {

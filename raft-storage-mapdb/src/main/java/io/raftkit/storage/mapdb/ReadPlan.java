@@ -87,7 +87,7 @@ final class ReadPlan {
         unread = segment;
     }
 
-    /** The segment that must be read before there can be a plan; null if this is one. */
+    /** The segment that must be read before the plan can be completed; null if the plan is complete. */
     @Nullable
     Segment unread() {
         return unread;

@@ -224,8 +224,8 @@ final class Recovery {
     }
 
     /**
-     * Repeats what precedes the first group of a segment: the previous process may have ended because one of these
-     * steps could not be made durable. What a failed sync has lost, a later one does not write.
+     * Repeats the steps that precede the first group of a segment, because the previous process may have ended when it
+     * could not make one of them durable. A later sync does not write the pages that a failed sync dropped.
      */
     private void finishBeginning(Segment active, boolean isSealed, Chain last) throws IOException {
         if (opened.size() == 1) {

@@ -40,9 +40,9 @@ final class Replay {
     }
 
     /**
-     * Passes over a segment without reading it, if its groups change neither the entries before it nor the term.
+     * Skips a segment without reading it, if its groups change neither the entries before it nor the term.
      *
-     * <p>That is so if the log ended in the same term when the next segment began, and not earlier: two logs with the
+     * <p>This holds if the log ended in the same term when the next segment began, and not earlier: two logs with the
      * same entry are equal up to there (§5.3).
      *
      * <pre>
@@ -51,7 +51,7 @@ final class Replay {
      *   segment 9   begins after 250@4
      * </pre>
      *
-     * @return whether that was possible; never for the oldest segment, in which the log may have been reset
+     * @return whether the segment was skipped; never for the oldest segment, in which the log may have been reset
      */
     boolean skip(Segment segment, SegmentHeader next) {
         LogId end = next.base();

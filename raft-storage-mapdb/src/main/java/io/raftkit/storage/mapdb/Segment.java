@@ -84,7 +84,7 @@ final class Segment {
         return unreadEnd >= 0;
     }
 
-    /** The segment was not read, and holds the entries up to the base of the next one. */
+    /** Marks the segment as skipped. It holds the entries up to the base of the next segment. */
     void skippedTo(SegmentHeader following) {
         next = following;
         unreadEnd = following.base().index();
@@ -95,7 +95,10 @@ final class Segment {
         return Objects.requireNonNull(next);
     }
 
-    /** Takes the index of {@code read}, the same segment, without the entries that later segments have replaced. */
+    /**
+     * Adopts the index of {@code read}, a scanned copy of this segment, without the entries that later segments
+     * replaced.
+     */
     void read(Segment read) {
         long last = unreadEnd;
         unreadEnd = -1;

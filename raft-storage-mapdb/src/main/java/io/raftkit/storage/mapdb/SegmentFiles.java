@@ -38,12 +38,12 @@ final class SegmentFiles {
     private static final int MOST_RESERVED = 1 << 16;
 
     /**
-     * Left free where even overwriting needs space: such a file system can be full before it shows no free space, and
-     * other programs write, too.
+     * The space to leave free on a copy-on-write file system. It can be full while it still reports free space, and
+     * other programs also write to it.
      */
     private static final long KEPT_FREE = 16 << 20;
 
-    /** The part of it that is also left free by groups without entries. */
+    /** The part of {@link #KEPT_FREE} that even groups without entries must leave free. */
     private static final long ALWAYS_FREE = 4 << 20;
 
     private static final int NO_FILE_LOCK = -1;
@@ -63,7 +63,7 @@ final class SegmentFiles {
         this.copyOnWrite = directory.copyOnWrite().orElse(null);
     }
 
-    /** Whether there is space to write a group to a segment that exists. Only some file systems need any. */
+    /** Whether there is space to write a group to an existing segment. Only copy-on-write file systems need any. */
     boolean canOverwrite(long bytes, boolean hasEntries) throws IOException {
         return copyOnWrite == null || copyOnWrite.getUsableSpace() >= bytes + (hasEntries ? KEPT_FREE : ALWAYS_FREE);
     }
@@ -183,9 +183,9 @@ final class SegmentFiles {
     }
 
     /**
-     * Makes a change to the unfinished file. If that fails, deletes the file, so that other programs can use the space,
-     * and counts it as a want of space: nothing depends on the file yet, and Java does not tell a full disk, a quota or
-     * a lack of inodes from other errors, except by a text in the language of the system.
+     * Changes the unfinished file. If that fails, deletes the file so that other programs can use the space, and
+     * reports a full disk. Nothing depends on the file yet, and Java distinguishes a full disk, a quota or a lack of
+     * inodes from other errors only by a localized message.
      */
     private void whereThereIsRoom(Runnable change) throws IOException {
         try {

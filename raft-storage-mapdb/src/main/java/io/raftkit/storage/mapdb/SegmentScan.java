@@ -31,7 +31,7 @@ final class SegmentScan {
     }
 
     /**
-     * Reads on until {@code offset} at least.
+     * Continues reading at least up to {@code offset}.
      *
      * @return whether there may be more groups
      * @throws DamagedLogException if a group does not follow the one before

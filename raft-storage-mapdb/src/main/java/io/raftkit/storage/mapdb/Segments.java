@@ -19,7 +19,7 @@ import java.util.Optional;
 final class Segments {
     private final List<Segment> segments = new ArrayList<>();
 
-    /** The entries up to this index are not read any more, because some of them are damaged. */
+    /** The entries up to this index are no longer read, because some of them are damaged. */
     private long lost;
 
     private boolean isClosed;
@@ -81,8 +81,8 @@ final class Segments {
     }
 
     /**
-     * Plans to read the entries in {@code (after, upTo]}, as far as {@code maxBytes} go but at least one. If that needs
-     * an unread segment, the plan is of no use but to {@linkplain ReadPlan#unread() name} it.
+     * Plans to read the entries in {@code (after, upTo]}: at most {@code maxBytes}, but at least one entry. If that
+     * needs an unread segment, the plan only {@linkplain ReadPlan#unread() identifies} that segment.
      */
     synchronized ReadPlan plan(long after, long upTo, long maxBytes) {
         if (isClosed) {
@@ -135,19 +135,21 @@ final class Segments {
         return isNeeded;
     }
 
-    /** An unread segment was read, and {@code read} has its index. */
+    /** Installs the index of a previously unread segment from its scanned copy {@code read}. */
     synchronized void read(Segment segment, Segment read) {
         if (segment.isUnread()) {
             long before = segment.floor().index();
             segment.read(read);
             long after = segment.floor().index();
-            if (after > before) { // a snapshot has replaced the entries before, and a crash has kept them
+            if (after > before) { // a snapshot replaced the earlier entries, but a crash left them on disk
                 lost = Math.max(lost, after);
             }
         }
     }
 
-    /** A segment is damaged: its entries are not read any more, nor those before. Returns false if that is known. */
+    /**
+     * Hides the entries of a damaged segment and all earlier ones. Returns false if they are already hidden or deleted.
+     */
     synchronized boolean lose(Segment segment) {
         boolean isNew = segments.contains(segment) && segment.lastIndex() > lost;
         lost = isNew ? segment.lastIndex() : lost;

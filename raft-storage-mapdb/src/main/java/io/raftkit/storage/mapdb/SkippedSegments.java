@@ -8,17 +8,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the segments that {@link Recovery} has skipped, and builds their indexes: when an entry of them is read, and
- * the others a piece at a time on the disk loop, the newest first.
+ * Verifies the segments that {@link Recovery} skipped, and builds their indexes. A segment is scanned on demand when
+ * one of its entries is read. The others are scanned in pieces on the disk loop, the newest first.
  *
- * <p>The server's state on disk contains their entries. If one is damaged, readers find neither it nor those before,
- * and the node compacts its log.
+ * <p>The server's state on disk contains their entries. If a segment is damaged, it and all earlier ones are hidden
+ * from readers, and the node compacts its log.
  */
 final class SkippedSegments {
     private static final Logger LOG = LoggerFactory.getLogger(SkippedSegments.class);
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** After each piece, the disk loop is left alone for so many times as long as that took. */
+    /** The pause after each piece, as a multiple of the time that the piece took. */
     private static final int REST = 9;
 
     private static final long REPORT_NANOS = 1_000_000_000L;
@@ -26,7 +26,7 @@ final class SkippedSegments {
     private final Segments segments;
     private final LogStore.Context context;
 
-    /** The segment that the disk loop reads; null between two. */
+    /** The segment that the disk loop is scanning; null between segments. */
     private @Nullable Reading current;
 
     private record Reading(Segment segment, SegmentScan scan) {
@@ -42,7 +42,7 @@ final class SkippedSegments {
         this.context = context;
     }
 
-    /** Reads all of them in the background, if there are any. */
+    /** Scans all skipped segments in the background, if there are any. */
     void start() {
         if (segments.newestUnread().isPresent()) {
             context.disk().execute(this::readNextPiece);
@@ -67,12 +67,12 @@ final class SkippedSegments {
         }
     }
 
-    /** Reads a segment now, from any thread. Then its entries can be read, or they are lost. */
+    /** Scans a segment now, on any thread. Afterwards its entries are readable, or hidden if it is damaged. */
     synchronized void read(Segment segment) {
         readTo(Reading.of(segment), Long.MAX_VALUE);
     }
 
-    /** Reads on until {@code offset} at least, and returns whether there is more to read. */
+    /** Continues reading at least up to {@code offset}, and returns whether there is more to read. */
     private boolean readTo(Reading reading, long offset) {
         Segment segment = reading.segment();
         if (!segments.acquireUnread(segment)) {

@@ -24,7 +24,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
     /**
      * Draws commands and queries.
      *
-     * @param applicationVersion what all members have declared after the first third of the commands
+     * @param applicationVersion the version that all members declare after the first third of the commands
      */
     static CommandLog draw(
             long seed,

@@ -232,7 +232,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         }
     }
 
-    /** Whatever the store returns must be correct, or it must throw an IOException. */
+    /** The store must return correct data or throw an IOException. */
     private void checkDamageDetected(String damage, Path directory, List<ExpectedSnapshot> taken) {
         Guarantee guarantee = new Guarantee(DAMAGE.text() + " (" + damage + ")");
         try (SnapshotStore store = open(directory)) {

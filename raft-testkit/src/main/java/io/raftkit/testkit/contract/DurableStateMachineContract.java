@@ -144,7 +144,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         }
     }
 
-    /** What a killed process has written is readable, and may still be lost when the power fails. */
+    /** Data that a killed process has written is readable, but may still be lost when the power fails. */
     @Test
     public final void aCrashWhileAStateOpensAfterAKillLeavesACommit() {
         Assumptions.assumeFalse(usesRealFiles());
@@ -183,7 +183,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         }
     }
 
-    /** A full disk, or a sync that fails: a commit that has finished normally is durable all the same. */
+    /** A commit that finishes normally is durable, even if the disk is full or a sync fails. */
     @Test
     public final void aCommitThatSucceedsIsDurableAlsoIfOthersFail() {
         Assumptions.assumeFalse(usesRealFiles());
@@ -210,7 +210,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         state.checkAfterCrash(when, log(3));
     }
 
-    /** A copy of the directory is what the next process finds if this one is killed now. */
+    /** A copy of the directory has the files that the next process would find if this one were killed now. */
     @Test
     public final void aCommitSurvivesAKilledProcess() throws IOException {
         for (int seed = 0; seed < 3; seed++) {

@@ -56,7 +56,7 @@ final class LogWorkload {
         }
     }
 
-    /** The steps of {@link #playOn}. */
+    /** The number of steps of {@link #playOn}. */
     static final int STEPS_OF_ANOTHER_TERM = 4;
 
     /** Writes, truncates and compacts a log that may have entries, in a new term: the first {@code count} steps. */

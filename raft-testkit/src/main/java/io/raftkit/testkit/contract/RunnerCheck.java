@@ -1,9 +1,8 @@
 package io.raftkit.testkit.contract;
 
 /**
- * Fails with a test runner that finds no test in a contract and would report success. That is the case for Surefire 2,
- * the default of Maven before 3.9: it does not know JUnit's annotations, but calls methods by their names in public
- * classes.
+ * Fails under a test runner that would find no test in a contract and report success. Surefire 2, the default of Maven
+ * before 3.9, is such a runner: it ignores JUnit's annotations, but calls methods by their names in public classes.
  */
 abstract class RunnerCheck {
     /** Called by Surefire 2 only, because it has no annotation. */

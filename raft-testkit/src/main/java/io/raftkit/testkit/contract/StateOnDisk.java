@@ -17,7 +17,7 @@ final class StateOnDisk {
             "after a crash, the state machine has the state and the position of its last commit or of the one before");
     private static final Guarantee CONTINUES = new Guarantee("a state machine continues after a crash");
 
-    /** The most commands that one process applies. */
+    /** The maximum number of commands that one process applies. */
     static final int MOST_COMMANDS = 24;
 
     private static final Committed NOTHING = new Committed(Bytes.EMPTY, List.of());
@@ -67,12 +67,12 @@ final class StateOnDisk {
             }
             work.accept(this);
         } catch (IOException | RuntimeException expected) {
-            // The power is off, or the disk has failed and the state machine has given up.
+            // The power is off, or the disk has failed and the state machine has stopped.
         }
         closeQuietly();
     }
 
-    /** The process has ended, which releases the locks that it holds. */
+    /** Simulates the end of the process, which releases its locks. */
     private void closeQuietly() {
         DurableStateMachine ended = machine;
         machine = null;
@@ -117,7 +117,7 @@ final class StateOnDisk {
     private record Pending(DurableStateMachine.Commit commit, Committed state) {}
 
     private Pending commit() {
-        // Of very different lengths, because a node stores the sessions of its clients in it.
+        // Positions vary widely in length, because a node stores its client sessions in them.
         commits++;
         Bytes position = Bytes.utf8("commit " + commits + ".".repeat(commits % 3 * 3000));
         Committed state = new Committed(position, List.copyOf(applied));
@@ -198,7 +198,9 @@ final class StateOnDisk {
         closeOthers();
     }
 
-    /** There are many crashes: the state machines that were made for comparison need memory. */
+    /**
+     * Closes the state machines that were created for comparison, which would use too much memory over many crashes.
+     */
     private void closeOthers() {
         try {
             contract.closeAll();

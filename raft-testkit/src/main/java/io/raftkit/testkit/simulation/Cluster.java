@@ -248,10 +248,7 @@ public final class Cluster {
         cluster.node(node).pause(cluster.time().now() + duration.toNanos());
     }
 
-    /**
-     * Suspends the machine of a node, like a laptop that is closed: a pause during which its monotonic clock stands
-     * still.
-     */
+    /** Suspends the machine of a node, like a closed laptop: a pause during which its monotonic clock stops. */
     public void suspend(NodeId node, Duration duration) {
         cluster.node(node).suspend(cluster.time().now() + duration.toNanos());
     }

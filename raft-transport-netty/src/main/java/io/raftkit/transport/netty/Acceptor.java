@@ -40,7 +40,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
     private final ChannelGroup channels;
     private final Listener listener;
 
-    /** By the connection for messages. {@link #clientAddress} reads them on other threads. */
+    /** The senders, recorded from their message connections. {@link #clientAddress} reads them on other threads. */
     private final Map<NodeId, Sender> senders = new ConcurrentHashMap<>();
 
     private final Map<NodeId, Sender> bulkSenders = new HashMap<>();
@@ -111,8 +111,9 @@ final class Acceptor extends ChannelInitializer<Channel> {
     }
 
     /**
-     * A connection that makes room for one from {@code from}: of the address that has used up its limit, or else of the
-     * one with the most connections. Silent connections from any host must not keep members out.
+     * Selects a connection to close in favour of one from {@code from}: the oldest handshake of that address if it has
+     * reached its limit, or else of the address with the most connections. Silent connections from any host must not
+     * keep members out.
      */
     private Optional<Channel> longestHandshake(InetAddress from) {
         boolean isOwnLimit = openFrom(from) >= context.options().maxConnectionsPerAddress();
@@ -190,7 +191,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
         }
     }
 
-    /** Where a connected server serves its own clients, if it has said so. From any thread. */
+    /** The client address of a connected server, if it has advertised one. Thread-safe. */
     Optional<String> clientAddress(NodeId server) {
         return Optional.ofNullable(senders.get(server))
                 .map(sender -> sender.hello().clientAddress())

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a server may be found: at its address in the configuration, at the one that the user has named at the start of
- * this server, or at the one that it announces. Used on the event loop only.
+ * The candidate addresses of a server: the one in the configuration, the one that the user gave when this server
+ * started, and the one that it announces. Used on the event loop only.
  */
 final class Addresses {
     private final @Nullable String hinted;
@@ -34,7 +34,7 @@ final class Addresses {
         announced = address;
     }
 
-    /** Whether the server says that it listens at this address. */
+    /** Whether the server has announced this address. */
     boolean isAnnounced(String address) {
         return address.equals(announced);
     }
@@ -46,7 +46,7 @@ final class Addresses {
                 .toList();
     }
 
-    /** The address to try when the server does not answer at {@code address}: all take turns. */
+    /** The next address to try, in rotation, when the server does not answer at {@code address}. */
     String after(String address) {
         List<String> all = all();
         return all.get((all.indexOf(address) + 1) % all.size());

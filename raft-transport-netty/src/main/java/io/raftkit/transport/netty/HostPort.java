@@ -46,7 +46,7 @@ public record HostPort(String host, int port) {
         return literal == null ? InetSocketAddress.createUnresolved(host, port) : new InetSocketAddress(literal, port);
     }
 
-    /** Whether others can connect there: not to all interfaces, nor to a port that is chosen when listening. */
+    /** Whether other servers can connect to this address: false for a wildcard host and for port 0. */
     public boolean isReachable() {
         InetAddress literal = toSocketAddress().getAddress();
         return port != 0 && (literal == null || !literal.isAnyLocalAddress());

@@ -81,7 +81,7 @@ record Membership(
         return member == null ? others.get(id) : member;
     }
 
-    /** What this server sends first when it has connected to {@code to}. */
+    /** The first message that this server sends after it has connected to {@code to}. */
     Hello hello(NodeId to) {
         return new Hello(versions, local.group(), cluster, local.self(), to, local.incarnation());
     }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param tls certificates for all connections; null for no TLS, which only allows loopback addresses
  * @param plainText allows all addresses without encryption and authentication; only for networks in which every host is
  *     trusted
- * @param clientAddress where this server serves its own clients, for instance by HTTP. The other servers learn it when
- *     this one connects, and return it from {@link NettyTransport#clientAddress}; empty to tell nothing
+ * @param clientAddress the address at which this server serves clients, for instance by HTTP. The other servers learn
+ *     it when this one connects, and return it from {@link NettyTransport#clientAddress}; empty to advertise none
  */
 public record NettyOptions(
         int maxFrameBytes,
@@ -95,7 +95,7 @@ public record NettyOptions(
                 "at most " + MAX_CLIENT_ADDRESS + " characters long");
     }
 
-    /** Settings that do not tell where this server serves its own clients. */
+    /** Settings without a client address. */
     public NettyOptions(
             int maxFrameBytes,
             long maxQueuedBytes,

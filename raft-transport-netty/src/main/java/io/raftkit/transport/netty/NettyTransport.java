@@ -29,7 +29,7 @@ public final class NettyTransport implements Transport {
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** Opened for the node, or at the start. */
+    /** Created when the node asks for it, or else when the transport starts. */
     private volatile @Nullable NodeLoop loop;
 
     private volatile @Nullable RunningTransport running;
@@ -177,8 +177,8 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Where another server serves its own clients, as its {@link NettyOptions#clientAddress} says. Empty if it says
-     * nothing, or is not connected with this server. With it, you can send a client to the leader.
+     * The address at which another server serves clients, from its {@link NettyOptions#clientAddress}. Empty if it
+     * advertises none, or is not connected to this server. Use it to redirect a client to the leader.
      */
     public Optional<String> clientAddress(NodeId server) {
         RunningTransport present = running;

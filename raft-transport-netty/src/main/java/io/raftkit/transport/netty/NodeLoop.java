@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The event loop of a transport and, if the node wants to run where its messages arrive, of the node.
+ * The event loop of a transport. The node can also run on it, so that it handles messages on the thread that receives
+ * them.
  *
- * <p>The node's tasks take turns with the sockets: those added during one turn run in the next. Netty would run them at
- * once, so that clients who send without pause could keep the loop from receiving messages.
+ * <p>The node's tasks alternate with socket I/O: tasks added during one turn run in the next. Netty would run them at
+ * once, so that clients that send without pause could keep the loop from receiving messages.
  */
 // A scheduled task is dropped only when the event loop shuts down, and the node is closed then.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -44,7 +45,7 @@ final class NodeLoop implements EventLoop {
         this.loop = group.next();
     }
 
-    /** Names all threads alike. */
+    /** The thread factory, which gives all threads names of the same form. */
     static DefaultThreadFactory threads(String name) {
         return new DefaultThreadFactory(name, true) {
             @Override
@@ -89,7 +90,7 @@ final class NodeLoop implements EventLoop {
             }
         }
         if (pending.addAndGet(-count) > 0) {
-            schedule(1, this::takeTurn); // Netty looks at the sockets before a timer
+            schedule(1, this::takeTurn); // Netty polls the sockets before it runs a timer
         }
     }
 
@@ -112,7 +113,7 @@ final class NodeLoop implements EventLoop {
         return System.currentTimeMillis();
     }
 
-    /** Runs the tasks added before, and begins to end the thread. */
+    /** Runs the tasks that are already queued, and starts to shut down the thread. */
     Future<?> close() {
         return group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
     }

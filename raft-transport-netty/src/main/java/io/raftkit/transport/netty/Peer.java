@@ -41,7 +41,7 @@ final class Peer {
     /**
      * Adopts the address in a new configuration, if it is the same one or the server is connected there already.
      *
-     * @return whether that is so; otherwise, this peer must be replaced
+     * @return whether the address was adopted; otherwise, this peer must be replaced
      */
     boolean isStill(Endpoint server) {
         boolean isSame = server.equals(addresses.configured()) || main.isConnectedTo(server.address());

@@ -103,7 +103,7 @@ final class PeerConnection {
         return id;
     }
 
-    /** What this server sends first on the connection. */
+    /** The first message that this server sends on the connection. */
     Hello hello() {
         Hello hello = context.membership()
                 .get()
@@ -231,7 +231,7 @@ final class PeerConnection {
         return connected && (address.equals(itsAddress) || addresses.isAnnounced(itsAddress));
     }
 
-    /** Tries this address first, because the other server says that it listens there. */
+    /** Tries this address first, because the other server has announced it. */
     void announced(String itsAddress) {
         if (channel == null) {
             address = itsAddress;
@@ -322,7 +322,7 @@ final class PeerConnection {
                 : String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
     }
 
-    /** Logs why there is no connection: at first, when the reason changes, and now and then. */
+    /** Logs a connection failure: the first time, when the reason changes, and periodically. */
     void logFailure(String reason) {
         logFailure(subject(), reason);
     }

@@ -47,7 +47,7 @@ final class Peers implements Acceptor.Listener {
         }
     }
 
-    /** Notes further addresses of servers, to be tried in turn with those of the configuration. */
+    /** Records further addresses of servers, to be tried in turn with those of the configuration. */
     void hint(List<Endpoint> servers) {
         servers.forEach(server -> hints.put(server.id(), server.address()));
     }

@@ -4,7 +4,7 @@ import io.netty.channel.SelectStrategy;
 import io.netty.util.IntSupplier;
 import io.raftkit.spi.Spinner;
 
-/** Has the event loop poll its sockets before it parks, as long as a {@link Spinner} allows. */
+/** Makes the event loop poll its sockets before it parks, as long as a {@link Spinner} allows. */
 final class SpinningSelectStrategy implements SelectStrategy {
     private final Spinner spinner = new Spinner();
 

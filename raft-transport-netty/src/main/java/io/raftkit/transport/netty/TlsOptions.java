@@ -61,8 +61,8 @@ public final class TlsOptions {
     }
 
     /**
-     * Keys and trusted certificates from the application. Both factories must be initialized. What their managers
-     * return may change at any time.
+     * Keys and trusted certificates from the application. Both factories must be initialized. The keys and certificates
+     * that their managers return may change at any time.
      */
     public static TlsOptions of(KeyManagerFactory keys, TrustManagerFactory trust) {
         return new TlsOptions(null, keys, trust, false, DEFAULT_RELOAD_PERIOD);

@@ -21,7 +21,7 @@ import java.util.UUID;
  * {@code setting-aside} then names the owner until the next log has its {@code identity}.
  */
 public final class Ownership implements AutoCloseable {
-    /** The time after which {@link #renew} looks at the lock again. */
+    /** The interval at which {@link #renew} checks the lock. */
     private static final long RENEWAL_NANOS = 10_000_000;
 
     private final StoreDirectory directory;

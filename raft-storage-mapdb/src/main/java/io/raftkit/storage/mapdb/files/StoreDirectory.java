@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 public record StoreDirectory(Path path) {
     private static final String ASIDE = "damaged-";
 
-    /** These file systems write changes of a file to another place. */
+    /** Copy-on-write file systems, which never overwrite data in place. */
     private static final Set<String> COPY_ON_WRITE = Set.of("btrfs", "zfs");
 
     /** The content of a segment that is being deleted again, see {@link #deleteAgain}. */
@@ -194,9 +194,9 @@ public record StoreDirectory(Path path) {
     }
 
     /**
-     * Makes it durable that a segment was deleted. If the sync after the deletion has failed, no later sync brings that
-     * to the disk, only another deletion does: otherwise the segment could come back in a power failure, when those
-     * after it are gone. Does nothing if there is no space for it.
+     * Makes the deletion of a segment durable. If the sync after the deletion failed, a later sync does not persist it;
+     * only another deletion does. Otherwise the segment could reappear after a power failure, when the later segments
+     * are gone. Does nothing if the disk is full.
      */
     public void deleteAgain(long number) throws IOException {
         try {

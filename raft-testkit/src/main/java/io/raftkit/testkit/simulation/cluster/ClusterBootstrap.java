@@ -47,12 +47,12 @@ public final class ClusterBootstrap {
         return new Configuration(ClusterId.NONE, members);
     }
 
-    /** From now on, the user tells each node where all are, and not the addresses that the cluster has recorded. */
+    /** From now on, each node is started with the actual addresses of all nodes, not those in the configuration. */
     public void useRealAddresses() {
         hasRealAddresses = true;
     }
 
-    /** Whether nodes are told the present addresses of all. */
+    /** Whether nodes are started with the actual addresses of all nodes. */
     public boolean hasRealAddresses() {
         return hasRealAddresses;
     }

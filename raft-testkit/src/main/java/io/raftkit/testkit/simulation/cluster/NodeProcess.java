@@ -190,7 +190,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         cluster.note(node.id() + " detects that " + member + " lost its data");
     }
 
-    /** All nodes run correct code, and no disk goes back in time. */
+    /** This is a violation, because all nodes run correct code and no disk is rolled back. */
     @Override
     public void suspicious(NodeId from, String what) {
         cluster.observers()

@@ -99,12 +99,12 @@ public final class SimulatedNode {
         joinAs = suffrage;
     }
 
-    /** Sets what the version that the node has from its next start on understands. */
+    /** Sets the newest feature level that the node supports from its next start on. */
     public void newestFeatures(int features) {
         newestFeatures = features;
     }
 
-    /** What the version of the node understands. A node that joins has that of the members. */
+    /** The newest feature level that the node supports. A joining node has the level of the members. */
     int newestFeatures() {
         return joinAs == null ? newestFeatures : Levels.NEWEST;
     }

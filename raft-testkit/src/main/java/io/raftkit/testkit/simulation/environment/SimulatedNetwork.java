@@ -197,8 +197,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * From now on, a message arrives only if one of the two nodes knows where the other listens: then it has connected
-     * to the other. Before, a node is found by its id alone.
+     * From now on, a message arrives only if one of the two nodes has the other's address and so can connect to it.
+     * Until this is called, a node is found by its id alone.
      */
     public void requireAddresses() {
         addressesMatter = true;

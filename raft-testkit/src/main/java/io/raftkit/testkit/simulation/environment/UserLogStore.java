@@ -82,9 +82,9 @@ public final class UserLogStore implements CrashableLogStore {
     }
 
     /**
-     * Returns what the store has found. It may leave out configurations up to {@code stateIndex}, but nothing else.
+     * Returns the log that the store recovered. It may omit configurations up to {@code stateIndex}, but nothing else.
      *
-     * @throws Violation if it has
+     * @throws Violation if it omits anything else
      */
     private RecoveredLog asFound(RecoveredLog found, long stateIndex) {
         RecoveredLog expected = view.log().recovered(view.disk().incarnation());

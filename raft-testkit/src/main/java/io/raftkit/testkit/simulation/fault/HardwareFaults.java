@@ -89,7 +89,7 @@ public final class HardwareFaults implements Observer {
     /** A stream of its own for queue limits, so that they do not change the other draws. */
     private final SplittableRandom queues;
 
-    /** A stream of its own for suspensions. */
+    /** A separate random stream for suspensions. */
     private final SplittableRandom suspensions;
 
     private boolean stopped;

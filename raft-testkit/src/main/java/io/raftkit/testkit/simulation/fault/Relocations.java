@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
 
 /**
  * Restarts nodes at other addresses, one by one or all at once, and starts one of the first members with a list that
- * differs from the others'. A node is then reached only by others that know where it is.
+ * differs from the others'. A node is then reachable only by nodes that have its address.
  */
 public final class Relocations {
     private static final int FIRST_PORT = 8000;

@@ -8,7 +8,7 @@ import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 import java.util.SplittableRandom;
 
-/** Restarts each node once, with a version that knows sessions. */
+/** Restarts each node once, with a version that supports sessions. */
 public final class Upgrades {
     private final SimulatedCluster cluster;
     private boolean stopped;

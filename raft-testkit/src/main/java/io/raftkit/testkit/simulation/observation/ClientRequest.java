@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request of a client and its outcome. */
 public final class ClientRequest {
-    /** What the client knows about the outcome. */
+    /** The outcome as the client sees it. */
     public enum Outcome {
         /** The request is in progress. */
         PENDING,
@@ -73,7 +73,7 @@ public final class ClientRequest {
         return level.isLinearizable();
     }
 
-    /** What a query demands. */
+    /** The consistency that a query requires. */
     public ReadLevel level() {
         return level;
     }

@@ -4,11 +4,11 @@ import io.raftkit.Consistency;
 import java.time.Duration;
 
 /**
- * What a client demands of the state that answers its query.
+ * A client's requirements for the state that answers its query.
  *
- * @param consistency as the node gets it
+ * @param consistency the consistency that is passed to the node
  * @param index the state must have applied the log up to this index
- * @param staleNanos the state must contain what was acknowledged longer ago than this, by the clock of the node
+ * @param staleNanos the state must contain all writes acknowledged longer ago than this, by the clock of the node
  */
 public record ReadLevel(Consistency consistency, long index, long staleNanos) {
     private static final long ANY_AGE = Long.MAX_VALUE;
@@ -27,7 +27,7 @@ public record ReadLevel(Consistency consistency, long index, long staleNanos) {
         return new ReadLevel(Consistency.atLeast(index), index, ANY_AGE);
     }
 
-    /** A read from a state that may lack what was acknowledged within {@code most}. */
+    /** A read from a state that may lack the writes acknowledged within {@code most}. */
     public static ReadLevel boundedStaleness(Duration most) {
         return new ReadLevel(Consistency.boundedStaleness(most), 0, most.toNanos());
     }
@@ -38,7 +38,7 @@ public record ReadLevel(Consistency consistency, long index, long staleNanos) {
         return new ReadLevel(consistency, 0, isLinearizable ? 0 : ANY_AGE);
     }
 
-    /** Whether the state must contain all that was acknowledged before the query. */
+    /** Whether the state must contain all writes acknowledged before the query. */
     public boolean isLinearizable() {
         return staleNanos == 0;
     }

@@ -78,8 +78,8 @@ public final class CommittedLog implements Observer {
     }
 
     /**
-     * A recovery commits the whole log of its survivor. Any other node starts with what was committed before; its log
-     * may differ there, if it is about to be replaced by a later snapshot.
+     * A recovery commits the whole log of its survivor. Any other node starts with the entries committed before; its
+     * log may differ there, if it is about to be replaced by a later snapshot.
      */
     @Override
     public void started(NodeView node, NodeStatus status) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives from the committed log which commands the state machine must apply (diss. 6.3): one of a session if the
- * session is open, the command before it was applied, and itself was not.
+ * Derives from the committed log which commands the state machine must apply (diss. 6.3). A session's command is
+ * applied if the session is open, the previous command was applied, and this one was not applied yet.
  *
  * <p>Like the session table of a node, but without the answers and limits, which no simulation reaches.
  */

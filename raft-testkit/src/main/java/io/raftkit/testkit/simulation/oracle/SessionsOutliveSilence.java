@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A leader ends a session only after its timeout has passed since the last request of its client was committed, and
- * since the leader was elected. Clocks that are set, outages and earlier leaders count nothing.
+ * since the leader was elected. Clock jumps, outages and the time under earlier leaders do not count.
  */
 final class SessionsOutliveSilence implements Observer {
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -25,7 +25,7 @@ final class SessionsOutliveSilence implements Observer {
     private final LongSupplier now;
     private final Map<Long, Long> elections = new HashMap<>();
 
-    /** When an index was known to be committed, for the last of those that became known together. */
+    /** The time at which each observed commit index was first seen. */
     private final TreeMap<Long, Long> commits = new TreeMap<>();
 
     /**

@@ -4,7 +4,7 @@ import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observer;
 import io.raftkit.testkit.simulation.observation.Violation;
 
-/** A node commits no state on disk that contains more than its own log or snapshots hold durably. */
+/** A node never commits a state on disk that is ahead of its own durable log and snapshots. */
 final class StateBehindLog implements Observer {
     @Override
     public void stateCommitted(NodeView node, long index) {

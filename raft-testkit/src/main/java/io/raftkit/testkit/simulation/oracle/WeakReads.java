@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** Reads that need not be linearizable return a state as new as their client has demanded. */
+/** Non-linearizable reads return a state that is at least as recent as the client requested. */
 final class WeakReads implements Observer {
     private final CommittedLog committedLog;
     private final double drift;
     private final LongSupplier now;
     private final Map<Long, Long> floors = new HashMap<>();
 
-    /** The most commands in an acknowledged state, by the time of the answer. */
+    /** The highest number of commands in any acknowledged state, by the time of the answer. */
     private final TreeMap<Long, Long> acknowledged = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     /**

@@ -11,9 +11,9 @@ public final class PageParts {
     private PageParts() {}
 
     /**
-     * A page with the style and the drawing code of this package, and with its own.
+     * Assembles a page from the shared style and drawing code of this package and the page's own resources.
      *
-     * @param owner the class beside whose resources the next three are
+     * @param owner the class relative to which the three resources are found
      * @param html has a line for {@code style}, and one for {@code script}, as in {@code page.html}
      * @param css follows {@code base.css}
      * @param script follows {@code model.js} and {@code canvas.js}, which read the element {@code data}

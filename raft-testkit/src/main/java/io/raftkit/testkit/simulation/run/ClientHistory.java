@@ -66,7 +66,7 @@ final class ClientHistory implements Observer {
         return CommitOrder.of(indices);
     }
 
-    /** Weak reads are no part of a linearizable history. */
+    /** Weak reads are not part of a linearizable history. */
     @Override
     public void invoked(ClientRequest request) {
         if (!request.isLinearizable()) {

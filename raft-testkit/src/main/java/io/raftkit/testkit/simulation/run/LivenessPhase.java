@@ -150,8 +150,8 @@ final class LivenessPhase {
     }
 
     /**
-     * Extends the wait as long as there is less and less left to do. If a node accepts a single request at a time, the
-     * commands of a session need many attempts.
+     * Extends the wait while the remaining work decreases. If a node accepts a single request at a time, the commands
+     * of a session need many attempts.
      */
     private void waitWhileProgressing(String what, BooleanSupplier condition, LongSupplier left) {
         long before = Long.MAX_VALUE;

@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with a session, which has several commands on their way at once. The session lives in the process of a node
- * or in one of its own. If that is silent for too long, the session expires; then, or when the node crashes, the client
- * opens another.
+ * A client with a session and several concurrent commands. The session runs in the process of a node or in a separate
+ * process. It expires if that process is silent for too long. The client opens a new session then, or when the node
+ * crashes.
  */
 final class SessionClient {
     private static final long SECOND = 1_000_000_000;
@@ -40,7 +40,7 @@ final class SessionClient {
     private final int mostPending;
     private final Duration patience;
 
-    /** The node in whose process the session lives; null if it is in that of the client. */
+    /** The node whose process hosts the session; null if the client's own process does. */
     private @Nullable SimulatedNode host;
 
     private VirtualTime.Owner owner = VirtualTime.Owner.TERMINATED;
@@ -66,7 +66,7 @@ final class SessionClient {
         scheduleNext();
     }
 
-    /** Stops the client; its open requests go on. */
+    /** Stops the client; its open requests continue. */
     void stop() {
         stopped = true;
     }
@@ -146,7 +146,7 @@ final class SessionClient {
         }
     }
 
-    /** Asks for the outcome of an undecided command until it is known, each time with more patience. */
+    /** Asks for the outcome of an undecided command until it is known, each time with a longer timeout. */
     private CompletableFuture<Bytes> decided(CompletableFuture<Bytes> answer) {
         CompletableFuture<Bytes> outcome = new CompletableFuture<>();
         decide(outcome, answer, patience);
@@ -167,7 +167,7 @@ final class SessionClient {
         });
     }
 
-    /** Reads at any node what the session has written, or with another consistency. */
+    /** Reads at any node, with read-your-writes or another consistency. */
     private void read(Session opened) {
         List<SimulatedNode> nodes = running();
         if (nodes.isEmpty()) {

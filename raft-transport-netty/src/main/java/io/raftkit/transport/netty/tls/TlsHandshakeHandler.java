@@ -68,7 +68,7 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** When the first of the certificates expires. */
+    /** The earliest expiry among the certificates. */
     private static Instant validUntil(Certificate[] chain) {
         return Stream.of(chain)
                 .map(each -> ((X509Certificate) each).getNotAfter().toInstant())
