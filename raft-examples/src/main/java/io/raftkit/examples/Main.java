@@ -51,7 +51,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         footerHeading = "%nExamples:%n",
         footer = {
             "  java -jar raft-examples.jar demo                    run three nodes for a few seconds",
-            "  java -jar raft-examples.jar election                three instances of a service elect who works",
+            "  java -jar raft-examples.jar election                three instances of a service elect a leader",
             "  java -jar raft-examples.jar server --help           run a cluster, one process for each node",
             "  java -jar raft-examples.jar status                  show the members of a running cluster",
             "  java -jar raft-examples.jar member --help           add, remove and replace members",
@@ -59,8 +59,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  java -jar raft-examples.jar maelstrom --help        serve Maelstrom's lin-kv workload",
             "  java -jar raft-examples.jar snapshot export --data DIR --file FILE   back up the state of a node",
             "  java -jar raft-examples.jar storage verify --data DIR    check the log of a node",
-            "  java -jar raft-examples.jar recover --data DIR    go on after the majority of the nodes is lost for"
-                    + " good",
+            "  java -jar raft-examples.jar recover --data DIR    recover from the permanent loss of a majority",
             "",
             "Exit codes: 0 on success, 1 on failure, 2 on wrong usage."
         })

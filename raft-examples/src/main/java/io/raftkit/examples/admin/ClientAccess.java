@@ -147,7 +147,7 @@ final class ClientAccess implements ClusterAccess {
         NodeId removed = parsed(NodeId::of, id);
         NodeStatus status = status();
         if (!status.configuration().concerns(removed)) {
-            throw new IOException("node " + id + " is no member");
+            throw new IOException("node " + id + " is not a member");
         }
         get(administration.changeMembership(status.configuration().without(removed), status.configurationIndex()));
     }

@@ -64,7 +64,7 @@ final class Cluster {
                 split = ",",
                 paramLabel = "ID=HOST:PORT",
                 converter = ToEndpoint.class,
-                description = "In place of --server, the ports for clients of any program with RaftKit. Name all.")
+                description = "Instead of --server: the client ports of all servers of any RaftKit program.")
         private List<Endpoint> servers = List.of();
 
         @ArgGroup(exclusive = false)
@@ -136,7 +136,7 @@ final class Cluster {
                     .findFirst()
                     .orElseThrow(() -> new IOException(certificate + " contains no DNS name"));
         } catch (CertificateException e) {
-            throw new IOException(certificate + " is no certificate: " + e.getMessage(), e);
+            throw new IOException(certificate + " is not a certificate: " + e.getMessage(), e);
         }
     }
 

@@ -35,7 +35,7 @@ public final class LeaderCommand {
 
     @Command(
             name = "transfer",
-            description = "Lets another member lead.",
+            description = "Transfers leadership to another member.",
             footer = {"", "Example: raftkit leader transfer 3"})
     int transfer(
             @Mixin Cluster in,

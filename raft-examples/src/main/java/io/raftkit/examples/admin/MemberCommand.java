@@ -67,13 +67,13 @@ public final class MemberCommand {
         try (ClusterAccess cluster = to.connect()) {
             cluster.add(id, address);
         }
-        to.done("node " + id + " is added: start it with --join if it does not run");
+        to.done("node " + id + " is added: start it with --join if it is not running");
         return 0;
     }
 
     @Command(
             name = "remove",
-            description = "Removes a member, also the leader.",
+            description = "Removes a member, which may be the leader.",
             footer = {"", "Example: raftkit member remove 4"})
     int remove(@Mixin Cluster from, @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
             throws IOException {

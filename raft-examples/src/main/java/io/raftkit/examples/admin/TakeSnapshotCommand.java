@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 /** Takes a snapshot on a running server. */
 @Command(
         name = "take",
-        description = "Has a running server, with --client the first, take a snapshot now. That also shortens its log.",
+        description = "Takes a snapshot on a running server (with --client, the first one) and compacts its log.",
         footer = {"", "Example: raftkit snapshot take --server localhost:8002"})
 public final class TakeSnapshotCommand implements Callable<Integer> {
     @Mixin

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  java -jar raft-examples.jar demo",
-            "  java -jar raft-examples.jar demo --ui                      watch and steer three nodes in a browser",
+            "  java -jar raft-examples.jar demo --ui                      watch and control three nodes in a browser",
             "  java -jar raft-examples.jar demo --dir /tmp/demo --keep     keep the logs to inspect them",
             "",
             "Exit codes: 0 if every check passed, 1 if one failed, 2 on wrong usage."
@@ -105,7 +105,7 @@ public final class DemoCommand implements Callable<Integer> {
         }
         Thread end = new Thread(() -> stop(server, demo, home), "shutdown");
         Runtime.getRuntime().addShutdownHook(end);
-        terminal.line("Three nodes run. Watch, crash and cut them off at http://localhost:" + port + "/ui");
+        terminal.line("Three nodes are running. Watch, crash and disconnect them at http://localhost:" + port + "/ui");
         terminal.line("Press Ctrl-C to end.");
         new CountDownLatch(1).await();
         return 0;

@@ -28,9 +28,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "election",
         description = {
-            "Starts three instances of a small web service, which elect the one that works.",
-            "Stops that one, then kills the next, and prints how long it takes until another works. Takes about half a",
-            "minute."
+            "Starts three instances of a small web service, which elect one active instance.",
+            "Stops that one, then kills the next, and prints how long it takes until another is active.",
+            "Takes about half a minute."
         },
         footerHeading = "%nExamples:%n",
         footer = "  java -jar raft-examples.jar election")

@@ -90,7 +90,7 @@ final class ExportCommand implements Callable<Integer> {
 
     private static String uncommitted(LogId last) {
         return String.format(
-                "%nEntries 2 to %d may never have been committed, which one log alone does not show: the last writes"
+                "%nEntries 2 to %d may never have been committed (a single log cannot show this): the last writes"
                         + " may be unacknowledged.",
                 last.index());
     }

@@ -55,7 +55,7 @@ final class FormerMembers {
             Files.write(draft, removed.stream().map(NodeId::value).toList());
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot note removed nodes in " + file, e);
+            throw new UncheckedIOException("cannot record removed nodes in " + file, e);
         }
     }
 }

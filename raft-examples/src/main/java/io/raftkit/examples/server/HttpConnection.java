@@ -135,7 +135,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             return;
         }
         LOG.info(
-                "cut a {} request from {} after {} bytes of its body",
+                "aborted a {} request from {} after {} bytes of its body",
                 request.method(),
                 address().getHostAddress(),
                 body.size());
@@ -247,7 +247,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         return cause instanceof TooLongHttpHeaderException
                 ? HttpResponse.problem(HttpResponse.HEADERS_TOO_LARGE, "the headers are too long")
-                : HttpResponse.problem(HttpResponse.BAD_REQUEST, "this is no HTTP request: " + cause.getMessage());
+                : HttpResponse.problem(HttpResponse.BAD_REQUEST, "malformed HTTP request: " + cause.getMessage());
     }
 
     private void take(HttpContent content) {
@@ -364,7 +364,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private void sendRest(@Nullable Bytes part, @Nullable Throwable failure) {
         if (part == null) {
-            LOG.info("cut the answer to {}: {}", request, failure == null ? "" : ErrorText.of(failure));
+            LOG.info("aborted the response to {}: {}", request, failure == null ? "" : ErrorText.of(failure));
             // Otherwise a client without chunked encoding would mistake the close for the end of the body.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             channel.close();

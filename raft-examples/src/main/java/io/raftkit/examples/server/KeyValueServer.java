@@ -40,7 +40,7 @@ final class KeyValueServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeyValueServer.class);
 
     private static final String REMOVED =
-            "this node was removed from the cluster, whose later members it does not know."
+            "this node was removed from the cluster and does not know its current members."
                     + " To add it again, start it with an empty data directory and --join";
     private static final String DISK_FULL = "the disk of the log is full: while this node leads, it refuses writes";
 

@@ -83,7 +83,7 @@ public final class LiveServer implements AutoCloseable {
                         view.put("isCut", running.isCut());
                         return HttpResponse.json(MembersDocument.write(view));
                     })
-                    .orElseGet(() -> HttpResponse.problem(HttpResponse.UNAVAILABLE, id + " does not run")));
+                    .orElseGet(() -> HttpResponse.problem(HttpResponse.UNAVAILABLE, id + " is not running")));
         }
 
         @Override

@@ -43,7 +43,7 @@ final class LogState {
         if (report.shape().base().index() > 0) {
             throw new IOException("the log in " + log + " begins after entry "
                     + report.shape().base()
-                    + ", and the snapshot that leads there is missing: start the server, and POST /snapshot");
+                    + ", and the snapshot up to that entry is missing: start the server, and POST /snapshot");
         }
         LogInspection.of(log, this::apply);
         if (replay.metadata().isEmpty()) {

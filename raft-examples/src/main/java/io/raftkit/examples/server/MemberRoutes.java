@@ -129,7 +129,7 @@ final class MemberRoutes {
     }
 
     private static CompletableFuture<HttpResponse> noMember(NodeId id) {
-        return problem(HttpResponse.NOT_FOUND, "node " + id + " is no member");
+        return problem(HttpResponse.NOT_FOUND, "node " + id + " is not a member");
     }
 
     /** The member starts as a learner, because its votes and acknowledged entries are lost with its data. */

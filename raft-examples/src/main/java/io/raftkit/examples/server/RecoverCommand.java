@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "recover",
         description = {
-            "Goes on from one surviving server after the majority of the nodes is lost for good.",
+            "Recovers a cluster from one surviving server after the permanent loss of a majority.",
             "Stop all servers first. Name the data directories that are left: the command shows what each contains,"
                     + " and",
             "which writes may be missing. With --yes, the most complete one becomes the only member of a new cluster,",

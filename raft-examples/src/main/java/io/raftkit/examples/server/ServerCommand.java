@@ -84,8 +84,8 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--newest-features",
             paramLabel = "N",
-            description = "With 0, the cluster begins to use nothing that versions without sessions cannot read, so"
-                    + " that you can return to them. Default: ${DEFAULT-VALUE}.")
+            description = "With 0, the cluster enables no feature that versions without sessions cannot read, so"
+                    + " that you can downgrade to them. Default: ${DEFAULT-VALUE}.")
     private int newestFeatures = Levels.NEWEST;
 
     /** The source of the node addresses: the cluster file, or members to join. */

@@ -65,7 +65,7 @@ final class ServerDirectory implements AutoCloseable {
         } catch (IOException e) {
             directory.close();
             throw new BadInputException(
-                    "cannot delete what a failed import has left in " + path + ": " + ErrorText.of(e), e);
+                    "cannot delete the files of a failed import in " + path + ": " + ErrorText.of(e), e);
         }
     }
 
@@ -162,7 +162,7 @@ final class ServerDirectory implements AutoCloseable {
             String actual = ownerIn(path);
             if (actual.equals(UNFINISHED) && !owner.equals(UNFINISHED)) {
                 throw new BadInputException(path + " is incomplete, because 'snapshot import' has failed: repeat the"
-                        + " import with a sound file, or delete the directory");
+                        + " import with an intact file, or delete the directory");
             }
             if (owner.equals(UNFINISHED) && !actual.equals(UNFINISHED)) {
                 throw new BadInputException(path + " contains a server's data: name a new directory with --data");

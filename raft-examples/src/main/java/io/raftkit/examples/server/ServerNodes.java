@@ -30,7 +30,7 @@ record ServerNodes(RaftNode node, ServerMetrics metrics, OtherServers others) im
             return completedFuture(HttpResponse.json(MembersDocument.write(NodeView.of(node, metrics.registry()))));
         }
         return !ids().contains(id)
-                ? completedFuture(HttpResponse.problem(HttpResponse.NOT_FOUND, "node " + id + " is no member"))
+                ? completedFuture(HttpResponse.problem(HttpResponse.NOT_FOUND, "node " + id + " is not a member"))
                 : others.passOn(NodeId.of(id), request)
                         .orElseGet(() -> completedFuture(HttpResponse.problem(
                                 HttpResponse.UNAVAILABLE, "this server does not know the HTTP address of node " + id)));

@@ -28,7 +28,7 @@ final class WebPages {
         String host = host(request);
         return host == null || isThisHost(host) || ADDRESS.matcher(host).matches() || host.equalsIgnoreCase(own)
                 ? Optional.empty()
-                : Optional.of("this server is asked as localhost or by its address, not by another name");
+                : Optional.of("the Host header must be localhost or the address of this server");
     }
 
     /** The reason to refuse a request from a page of another site. Following a link is allowed. */

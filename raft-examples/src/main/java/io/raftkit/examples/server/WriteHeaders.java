@@ -73,13 +73,13 @@ final class WriteHeaders {
             case TOO_MANY_IDS ->
                 HttpResponse.problem(
                                 HttpResponse.UNAVAILABLE,
-                                "the servers keep as many Idempotency-Keys as they may: nothing was changed, try again"
-                                        + " in some minutes, or without one")
+                                "the limit of stored Idempotency-Keys is reached: nothing was changed, try again"
+                                        + " in a few minutes, or without one")
                         .with("Retry-After", "60");
             case NOT_YET_POSSIBLE ->
                 HttpResponse.problem(
                         HttpResponse.NOT_IMPLEMENTED,
-                        "a server of the cluster runs a version that does not know TTL, Idempotency-Key and conditional"
+                        "a server runs a version that does not support TTL, Idempotency-Key and conditional"
                                 + " DELETE: nothing was changed, upgrade all servers first");
         };
     }

@@ -162,7 +162,7 @@ class ClientAccessIT {
         run(1, "member add n4 memory:4");
         run(0, "member remove n4");
         run(1, "member remove n4");
-        assertThat(errors.toString()).contains("node n4 is already a member", "node n4 is no member");
+        assertThat(errors.toString()).contains("node n4 is already a member", "node n4 is not a member");
 
         String next = nodes.stream()
                 .filter(node -> !node.status().isLeader())

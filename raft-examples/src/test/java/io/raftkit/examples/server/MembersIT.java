@@ -49,7 +49,7 @@ class MembersIT {
 
         int leader = cluster.awaitLeader();
         int removed = leader == 4 ? cluster.anyBut(4) : leader;
-        cluster.change("DELETE", "/members/" + removed, "node " + removed + " is no member");
+        cluster.change("DELETE", "/members/" + removed, "node " + removed + " is not a member");
         Eventually.holds(
                 "the removed leader to log its removal",
                 () -> cluster.server(removed).output().contains("was removed from its cluster"));

@@ -99,7 +99,7 @@ class MovedServersIT {
             int added = old + ServerCluster.SIZE;
             cluster.join(added, ServerCluster.SIZE);
             cluster.awaitVoter(added);
-            cluster.change("DELETE", "/members/" + removed, "node " + removed + " is no member");
+            cluster.change("DELETE", "/members/" + removed, "node " + removed + " is not a member");
             cluster.retire(removed);
             cluster.awaitLeader();
         }

@@ -193,7 +193,7 @@ final class SegmentFiles {
         } catch (RuntimeException | InternalError e) { // a mapped file throws InternalError
             discardSpare();
             directory.delete(directory.newSegment());
-            throw new NoSpaceException("the next segment cannot be made: " + RootCause.of(e), e);
+            throw new NoSpaceException("cannot create the next segment: " + RootCause.of(e), e);
         }
     }
 }

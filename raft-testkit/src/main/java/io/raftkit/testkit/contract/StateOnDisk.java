@@ -170,7 +170,7 @@ final class StateOnDisk {
                 .filter(each -> each.position().equals(position))
                 .findFirst()
                 .orElseThrow(() -> WHOLE.violated(when + ": the position is " + Guarantee.shown(position)
-                        + ", but possible are "
+                        + ", but expected one of "
                         + possible.stream()
                                 .map(each -> Guarantee.shown(each.position()))
                                 .toList()));
