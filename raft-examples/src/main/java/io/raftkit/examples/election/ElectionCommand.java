@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
         footer = "  java -jar raft-examples.jar election")
 public final class ElectionCommand implements Callable<Integer> {
     private static final int INSTANCES = 3;
-    private static final Duration MOST = Duration.ofMinutes(3);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(3);
 
     @Option(
             names = {"-h", "--help"},
@@ -147,14 +147,14 @@ public final class ElectionCommand implements Callable<Integer> {
 
     private static <T> T await(String what, Supplier<Optional<T>> result) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        while (System.nanoTime() - start < MOST.toNanos()) {
+        while (System.nanoTime() - start < MAX_WAIT.toNanos()) {
             Optional<T> found = result.get();
             if (found.isPresent()) {
                 return found.get();
             }
             TimeUnit.MILLISECONDS.sleep(10);
         }
-        throw new IOException("waited " + MOST.toSeconds() + " s for " + what + ": see the logs");
+        throw new IOException("waited " + MAX_WAIT.toSeconds() + " s for " + what + ": see the logs");
     }
 
     /** The response of an instance; empty if it does not answer. */

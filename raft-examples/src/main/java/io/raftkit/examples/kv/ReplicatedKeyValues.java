@@ -111,14 +111,14 @@ public final class ReplicatedKeyValues implements KeyValues {
 
     @Override
     public PairList list() {
-        return new PairList(query -> elsewhere(read(query)), query -> elsewhere(node.query(query, Consistency.LOCAL)));
+        return new PairList(query -> async(read(query)), query -> async(node.query(query, Consistency.LOCAL)));
     }
 
     /**
      * Completes on another thread, because the node's thread could not apply commands while the caller handles many
      * pairs.
      */
-    private static CompletableFuture<Bytes> elsewhere(CompletableFuture<Bytes> answer) {
+    private static CompletableFuture<Bytes> async(CompletableFuture<Bytes> answer) {
         return answer.thenApplyAsync(Function.identity());
     }
 

@@ -46,7 +46,7 @@ final class State {
     private static final int MAX_REMOVED = 200;
 
     /** The seconds in expiry keys wrap around after an hour, because MapDB never reuses the space between old keys. */
-    private static final int TURN_SECONDS = 3600;
+    private static final int WRAP_SECONDS = 3600;
 
     private static final long MICROS_PER_SECOND = 1_000_000;
     private static final long MICROS_PER_MILLI = 1_000;
@@ -110,7 +110,7 @@ final class State {
     }
 
     private void removeExpired() {
-        removedUpTo = expiries == 0 ? second() : Math.max(removedUpTo, second() - TURN_SECONDS);
+        removedUpTo = expiries == 0 ? second() : Math.max(removedUpTo, second() - WRAP_SECONDS);
         int left = MAX_REMOVED;
         while (removedUpTo < second() && left > 0) {
             List<String> expired = expiredIn(removedUpTo + 1, left);
@@ -120,7 +120,7 @@ final class State {
         }
     }
 
-    /** The first expired entries whose expiry is {@code second}, modulo {@link #TURN_SECONDS}. */
+    /** The first expired entries whose expiry is {@code second}, modulo {@link #WRAP_SECONDS}. */
     private List<String> expiredIn(long second, int limit) {
         String prefix = expiryKey(second, "");
         List<String> expired = new ArrayList<>();
@@ -138,7 +138,7 @@ final class State {
     }
 
     private static String expiryKey(long second, String key) {
-        return EXPIRY + (TURN_SECONDS + second % TURN_SECONDS) + key;
+        return EXPIRY + (WRAP_SECONDS + second % WRAP_SECONDS) + key;
     }
 
     private @Nullable Bytes entry(String key) {

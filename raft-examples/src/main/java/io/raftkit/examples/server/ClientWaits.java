@@ -20,7 +20,7 @@ final class ClientWaits {
         InetAddress address();
 
         /** Called when the wait has timed out or was evicted to make room for others. It is no longer counted. */
-        void givenUp(boolean isTooLong);
+        void givenUp(boolean isTimeout);
     }
 
     private record Wait(long size, long until) {}
@@ -36,7 +36,7 @@ final class ClientWaits {
     }
 
     private final long limit;
-    private final long patience;
+    private final long timeoutNanos;
     private final LongSupplier clock;
     private final Map<InetAddress, Host> hosts = new HashMap<>();
     private long size;
@@ -47,18 +47,18 @@ final class ClientWaits {
      * @param limit the limit for the sum of their sizes
      * @param clock in nanoseconds
      */
-    ClientWaits(long limit, Duration patience, LongSupplier clock) {
+    ClientWaits(long limit, Duration timeout, LongSupplier clock) {
         this.limit = limit;
-        this.patience = patience.toNanos();
+        this.timeoutNanos = timeout.toNanos();
         this.clock = clock;
     }
 
     /** Begins a wait. If that exceeds the limit, waits are aborted, possibly including this one. */
-    void begin(Waiting client, long itsSize) {
+    void begin(Waiting client, long waitSize) {
         Host host = hosts.computeIfAbsent(client.address(), address -> new Host());
-        host.waits.put(client, new Wait(itsSize, clock.getAsLong() + patience));
-        host.size += itsSize;
-        size += itsSize;
+        host.waits.put(client, new Wait(waitSize, clock.getAsLong() + timeoutNanos));
+        host.size += waitSize;
+        size += waitSize;
         while (size > limit) {
             Host largest = hosts.values().stream()
                     .max(Comparator.comparingLong(Host::size))
@@ -91,8 +91,8 @@ final class ClientWaits {
                 .forEach(client -> giveUp(client, true));
     }
 
-    private void giveUp(Waiting client, boolean isTooLong) {
+    private void giveUp(Waiting client, boolean isTimeout) {
         end(client);
-        client.givenUp(isTooLong);
+        client.givenUp(isTimeout);
     }
 }

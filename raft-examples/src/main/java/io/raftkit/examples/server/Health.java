@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  */
 final class Health {
     /** A node counts as ready after this time without a leader. An election takes a few seconds at most. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration MAX_TIME_WITHOUT_LEADER = Duration.ofSeconds(10);
 
     /** All paths of probes begin with this. */
     static final String PATHS = "/health/";
@@ -48,7 +48,7 @@ final class Health {
     }
 
     private static boolean waitsForOthers(NodeHealth node) {
-        return node.isLive() && node.withoutLeader().compareTo(PATIENCE) >= 0;
+        return node.isLive() && node.withoutLeader().compareTo(MAX_TIME_WITHOUT_LEADER) >= 0;
     }
 
     private static HttpResponse waiting(NodeHealth node) {

@@ -127,7 +127,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     /** Aborts a slow upload with a response, or closes the connection of a client that is idle or does not read. */
     @Override
-    public void givenUp(boolean isTooLong) {
+    public void givenUp(boolean isTimeout) {
         boolean isUpload = limits.uploads.equals(wait);
         wait = null;
         if (!isUpload) {
@@ -141,10 +141,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                 body.size());
         isKeptAlive = false;
         answer(
-                isTooLong
+                isTimeout
                         ? HttpResponse.problem(
                                 HttpResponse.TIMEOUT,
-                                "the request was not complete after " + HttpLimits.PATIENCE.toSeconds() + " s")
+                                "the request was not complete after " + HttpLimits.CLIENT_TIMEOUT.toSeconds() + " s")
                         : HttpResponse.problem(HttpResponse.UNAVAILABLE, "too many uploads: try again"));
     }
 

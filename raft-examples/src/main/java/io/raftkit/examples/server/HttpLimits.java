@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  */
 final class HttpLimits {
     /** The time for a client to begin a request, to send its body, or to read the answer. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration CLIENT_TIMEOUT = Duration.ofSeconds(30);
 
     static final int MAX_CONCURRENT = 1024;
     static final int MAX_SILENT = 1024;
@@ -32,10 +32,10 @@ final class HttpLimits {
 
     /** @param clock in nanoseconds */
     HttpLimits(LongSupplier clock) {
-        silent = new ClientWaits(MAX_SILENT, PATIENCE, clock);
+        silent = new ClientWaits(MAX_SILENT, CLIENT_TIMEOUT, clock);
         long bytes = Runtime.getRuntime().maxMemory() / 4;
-        uploads = new ClientWaits(bytes, PATIENCE, clock);
-        answers = new ClientWaits(bytes, PATIENCE, clock);
+        uploads = new ClientWaits(bytes, CLIENT_TIMEOUT, clock);
+        answers = new ClientWaits(bytes, CLIENT_TIMEOUT, clock);
     }
 
     /** Aborts all waits that have timed out. Call it about once a second. */

@@ -46,7 +46,7 @@ final class ImportCommand implements Callable<Integer> {
                 .close(); // before the file is read: if that fails, no server must start here
         return work.run(
                 file,
-                progress -> new Seed(self, data).with(file, progress),
+                progress -> new SnapshotImport(self, data).with(file, progress),
                 seeded -> "node " + id + " at " + listening + " begins after entry " + seeded.lastIncluded() + " with "
                         + seeded.sizeBytes() + " bytes of state, in " + data.toAbsolutePath());
     }

@@ -56,7 +56,7 @@ final class KeyValueServer implements AutoCloseable {
     private static final int MAX_EXTRA_BYTES = 1 << 10;
 
     /** The storage settings of a server, including its {@linkplain RaftNodeBuilder#newestFeatures format}. */
-    record Storage(Path directory, StatePlace place, int newestFeatures) {}
+    record Storage(Path directory, StateStorage state, int newestFeatures) {}
 
     private final Storage storage;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
@@ -163,7 +163,7 @@ final class KeyValueServer implements AutoCloseable {
 
     private RaftNode node(ServerPlan plan, ServerDirectory directory, Transport transport, JoinRules joining) {
         FormerMembers former = new FormerMembers(directory.removed());
-        StateMachine state = storage.place().open(directory);
+        StateMachine state = storage.state().open(directory);
         if (state instanceof AutoCloseable closeable) {
             opened.push(closeable);
         }

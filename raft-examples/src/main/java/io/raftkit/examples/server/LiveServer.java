@@ -38,7 +38,7 @@ public final class LiveServer implements AutoCloseable {
         AccessTokens tokens = AccessTokens.read(null, null, new HostPort(HostPort.LOOPBACK, port), false);
         NodeHealth healthy = new NodeHealth(true, true, Duration.ZERO, "");
         server.http.serve(
-                new LivePage(server.new Nodes(), new Nothing()),
+                new LivePage(server.new Nodes(), new NotFound()),
                 tokens,
                 path -> Health.answer(path, healthy, () -> completedFuture(true)));
         return server;
@@ -51,7 +51,7 @@ public final class LiveServer implements AutoCloseable {
     }
 
     /** Answers requests for anything but the page. */
-    private static final class Nothing implements RequestHandler {
+    private static final class NotFound implements RequestHandler {
         @Override
         public CompletableFuture<HttpResponse> route(HttpRequest request) {
             return completedFuture(HttpResponse.problem(HttpResponse.NOT_FOUND, "the page is at /ui"));

@@ -24,7 +24,7 @@ final class OtherServers {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(12);
 
     private final Map<NodeId, HostPort> addresses = new HashMap<>();
-    private final Function<NodeId, Optional<String>> told;
+    private final Function<NodeId, Optional<String>> advertised;
 
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -39,10 +39,10 @@ final class OtherServers {
     /**
      * The servers of a cluster.
      *
-     * @param told the HTTP address that a server has advertised, if it is connected
+     * @param advertised the HTTP address that a server has advertised, if it is connected
      */
-    OtherServers(ServerPlan plan, Function<NodeId, Optional<String>> told) {
-        this.told = told;
+    OtherServers(ServerPlan plan, Function<NodeId, Optional<String>> advertised) {
+        this.advertised = advertised;
         if (plan.file() != null) {
             plan.file()
                     .nodes()
@@ -52,7 +52,7 @@ final class OtherServers {
 
     private Optional<HostPort> address(NodeId server) {
         return Optional.ofNullable(addresses.get(server))
-                .or(() -> told.apply(server).flatMap(OtherServers::parsed));
+                .or(() -> advertised.apply(server).flatMap(OtherServers::parsed));
     }
 
     private static Optional<HostPort> parsed(String address) {

@@ -79,7 +79,7 @@ public final class ServerCommand implements Callable<Integer> {
             paramLabel = "heap|disk",
             defaultValue = "heap",
             description = "Keep the pairs on the heap, or on disk if they are too many. Default: heap.")
-    private StatePlace place = StatePlace.HEAP;
+    private StateStorage place = StateStorage.HEAP;
 
     @Option(
             names = "--newest-features",

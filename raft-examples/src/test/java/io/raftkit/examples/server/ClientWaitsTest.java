@@ -33,8 +33,8 @@ class ClientWaitsTest {
         }
 
         @Override
-        public void givenUp(boolean isTooLong) {
-            givenUp.add(name + (isTooLong ? " took too long" : " made room"));
+        public void givenUp(boolean isTimeout) {
+            givenUp.add(name + (isTimeout ? " took too long" : " made room"));
         }
     }
 

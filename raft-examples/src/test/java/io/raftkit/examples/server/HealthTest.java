@@ -50,10 +50,10 @@ class HealthTest {
     /** Kubernetes then starts the next node, without which there may be no leader. */
     @Test
     void aNodeThatFindsNoLeaderIsReadyAfterAWhile() {
-        assertThat(answer("ready", withoutLeader(Health.PATIENCE.minusNanos(1))))
+        assertThat(answer("ready", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER.minusNanos(1))))
                 .isEqualTo(503);
-        assertThat(answer("ready", withoutLeader(Health.PATIENCE))).isEqualTo(200);
-        assertThat(answer("serving", withoutLeader(Health.PATIENCE))).isEqualTo(503);
+        assertThat(answer("ready", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER))).isEqualTo(200);
+        assertThat(answer("serving", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER))).isEqualTo(503);
     }
 
     @Test

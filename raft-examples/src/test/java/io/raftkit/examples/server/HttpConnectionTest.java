@@ -197,7 +197,7 @@ class HttpConnectionTest {
     @Test
     void slowUploadIsCutWithAnAnswer() {
         send("PUT /kv/a HTTP/1.1\nContent-Length: 5\n\n12");
-        now += HttpLimits.PATIENCE.toNanos() - 1;
+        now += HttpLimits.CLIENT_TIMEOUT.toNanos() - 1;
         limits.expire();
         assertThat(answers()).isEmpty();
 
@@ -213,7 +213,7 @@ class HttpConnectionTest {
     @Test
     void silentConnectionIsClosed() {
         send("GET /status HTTP/1.1\n\nGET /sta");
-        now += HttpLimits.PATIENCE.toNanos();
+        now += HttpLimits.CLIENT_TIMEOUT.toNanos();
         limits.expire();
 
         assertThat(channel.isOpen()).isFalse();
@@ -223,7 +223,7 @@ class HttpConnectionTest {
     void requestThatTheClusterProcessesIsNotCut() {
         administration.isSlow = true;
         send("DELETE /members/3 HTTP/1.1\n\n");
-        now += HttpLimits.PATIENCE.toNanos();
+        now += HttpLimits.CLIENT_TIMEOUT.toNanos();
         limits.expire();
 
         assertThat(channel.isOpen()).isTrue();

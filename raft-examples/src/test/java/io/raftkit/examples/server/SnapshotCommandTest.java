@@ -85,7 +85,8 @@ class SnapshotCommandTest {
         Path backup = directory.resolve("backup.raft");
         run("export", "--data", serverWithSnapshots().toString(), "--file", backup.toString());
         HostPort address = new HostPort(HostPort.LOOPBACK, 6001);
-        new Seed(new ClusterNode(1, address, address), directory.resolve("imported/1")).with(backup, bytes -> {});
+        new SnapshotImport(new ClusterNode(1, address, address), directory.resolve("imported/1"))
+                .with(backup, bytes -> {});
 
         List<String> readable = new ArrayList<>();
         try (Stream<Path> files = Files.walk(directory)) {

@@ -78,7 +78,7 @@ final class Recovery {
             }
             clearTornWrite(active, tail, dirty);
             if (tail == SegmentHeader.BYTES) {
-                finishBeginning(active, isSealed, replay.chain());
+                redoSegmentStart(active, isSealed, replay.chain());
             }
             makeDurable(end);
             replay.segments().deleteUpTo(replay.segments().base().index(), directory);
@@ -227,7 +227,7 @@ final class Recovery {
      * Repeats the steps that precede the first group of a segment, because the previous process may have ended when it
      * could not make one of them durable. A later sync does not write the pages that a failed sync dropped.
      */
-    private void finishBeginning(Segment active, boolean isSealed, Chain last) throws IOException {
+    private void redoSegmentStart(Segment active, boolean isSealed, Chain last) throws IOException {
         if (opened.size() == 1) {
             identity.write(directory.newIdentity());
             directory.publish(directory.newIdentity(), directory.identity());

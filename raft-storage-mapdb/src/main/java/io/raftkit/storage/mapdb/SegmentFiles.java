@@ -35,7 +35,7 @@ final class SegmentFiles {
      */
     private static final int ZEROS_PER_BYTE = 3;
 
-    private static final int MOST_RESERVED = 1 << 16;
+    private static final int MAX_RESERVED = 1 << 16;
 
     /**
      * The space to leave free on a copy-on-write file system. It can be full while it still reports free space, and
@@ -82,7 +82,7 @@ final class SegmentFiles {
      * while the disk has no space for another segment.
      */
     long reserved() {
-        return Math.min(MOST_RESERVED, options.segmentBytes() / 8);
+        return Math.min(MAX_RESERVED, options.segmentBytes() / 8);
     }
 
     /** Opens the file of a segment. */
@@ -102,7 +102,7 @@ final class SegmentFiles {
         }
         Volume volume = spare(header.size());
         fill(volume, header.size());
-        whereThereIsRoom(() -> {
+        changeUnfinished(() -> {
             volume.putData(0, ByteBuffer.wrap(header.encode()));
             volume.sync();
         });
@@ -136,7 +136,7 @@ final class SegmentFiles {
         long slice = Math.min(LARGEST_SLICE, (1 + ZEROS_PER_BYTE * writeBytes / smallest) * smallest);
         fill(volume, Math.min(options.segmentBytes(), prepared + slice));
         if (!isDirect(volume)) { // direct I/O leaves nothing to sync
-            whereThereIsRoom(volume::sync);
+            changeUnfinished(volume::sync);
         }
         isLast = !needsSpare() && usableBytes() < options.segmentBytes();
     }
@@ -159,7 +159,7 @@ final class SegmentFiles {
             directory.delete(directory.newSegment());
             requireRoom(size);
             prepared = 0;
-            whereThereIsRoom(() -> {
+            changeUnfinished(() -> {
                 spare = open(directory.newSegment(), false, size);
                 spare.ensureAvailable(size);
             });
@@ -177,7 +177,7 @@ final class SegmentFiles {
     private void fill(Volume volume, long upTo) throws IOException {
         while (prepared < upTo) {
             int count = (int) Math.min(ZEROS, upTo - prepared);
-            whereThereIsRoom(() -> volume.putData(prepared, zeros.duplicate().limit(count)));
+            changeUnfinished(() -> volume.putData(prepared, zeros.duplicate().limit(count)));
             prepared += count;
         }
     }
@@ -187,7 +187,7 @@ final class SegmentFiles {
      * reports a full disk. Nothing depends on the file yet, and Java distinguishes a full disk, a quota or a lack of
      * inodes from other errors only by a localized message.
      */
-    private void whereThereIsRoom(Runnable change) throws IOException {
+    private void changeUnfinished(Runnable change) throws IOException {
         try {
             change.run();
         } catch (RuntimeException | InternalError e) { // a mapped file throws InternalError

@@ -19,7 +19,7 @@ final class SkippedSegments {
     private static final int PIECE_BYTES = 1 << 20;
 
     /** The pause after each piece, as a multiple of the time that the piece took. */
-    private static final int REST = 9;
+    private static final int PAUSE_FACTOR = 9;
 
     private static final long REPORT_NANOS = 1_000_000_000L;
 
@@ -63,7 +63,7 @@ final class SkippedSegments {
         if (reading != null) {
             long begun = disk.nanoTime();
             current = readTo(reading, reading.scan().tail() + PIECE_BYTES) ? reading : null;
-            disk.schedule(REST * (disk.nanoTime() - begun), this::readNextPiece);
+            disk.schedule(PAUSE_FACTOR * (disk.nanoTime() - begun), this::readNextPiece);
         }
     }
 

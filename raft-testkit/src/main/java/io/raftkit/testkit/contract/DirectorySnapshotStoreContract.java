@@ -206,12 +206,12 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
 
     /** Damages a file at an offset. */
     @FunctionalInterface
-    private interface Accident {
-        byte[] happens(byte[] content, int at);
+    private interface Corruption {
+        byte[] apply(byte[] content, int at);
     }
 
     /** Takes two snapshots, then damages each file at each offset, one at a time. */
-    private void damage(String what, Accident accident) throws IOException {
+    private void damage(String what, Corruption corruption) throws IOException {
         Path directory = temporary.resolve("whole");
         List<ExpectedSnapshot> taken = new ArrayList<>();
         try (SnapshotStore store = open(directory)) {
@@ -222,7 +222,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         for (Map.Entry<String, byte[]> file : whole.files().entrySet()) {
             byte[] content = file.getValue();
             for (int at : Offsets.in(content.length, places()).toArray()) {
-                byte[] damaged = accident.happens(content.clone(), at);
+                byte[] damaged = corruption.apply(content.clone(), at);
                 if (!Arrays.equals(damaged, content)) {
                     Path victim = temporary.resolve("damaged");
                     whole.with(file.getKey(), damaged).writeTo(victim);

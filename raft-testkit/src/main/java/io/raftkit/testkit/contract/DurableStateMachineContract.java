@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class DurableStateMachineContract extends StateMachineContract {
     private static final int TORN = 2;
-    private static final int MOST_CHANGES_TO_OPEN = 20;
+    private static final int MAX_CHANGES_TO_OPEN = 20;
     private static final int HISTORIES = 40;
     private static final int CRASHES = 5;
 
@@ -91,7 +91,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
     }
 
     private CommandLog log(long seed) {
-        return log(seed, StateOnDisk.MOST_COMMANDS);
+        return log(seed, StateOnDisk.MAX_COMMANDS);
     }
 
     private CommandLog log(long seed, int length) {
@@ -157,7 +157,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
             files.powerOffAfter(cut);
             state.run(running -> running.play(log(1), new SplittableRandom(1)));
             files.kill();
-            files.powerOffAfter(random.nextInt(MOST_CHANGES_TO_OPEN));
+            files.powerOffAfter(random.nextInt(MAX_CHANGES_TO_OPEN));
             state.run(running -> {});
             files.crash(random);
             state.checkAfterCrash("killed at change " + cut + ", and a crash when it opened again", log(3));
@@ -171,7 +171,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
             SplittableRandom random = new SplittableRandom(seed);
             CrashFileSystem files = CrashFileSystem.create();
             StateOnDisk state = state(files.directory("state"));
-            CommandLog log = log(seed, StateOnDisk.MOST_COMMANDS * CRASHES);
+            CommandLog log = log(seed, StateOnDisk.MAX_COMMANDS * CRASHES);
             for (int crash = 0; crash < CRASHES; crash++) {
                 files.powerOffAfter(random.nextInt(300));
                 state.run(running -> running.play(log, random));

@@ -18,7 +18,7 @@ final class StateOnDisk {
     private static final Guarantee CONTINUES = new Guarantee("a state machine continues after a crash");
 
     /** The maximum number of commands that one process applies. */
-    static final int MOST_COMMANDS = 24;
+    static final int MAX_COMMANDS = 24;
 
     private static final Committed NOTHING = new Committed(Bytes.EMPTY, List.of());
 
@@ -95,7 +95,7 @@ final class StateOnDisk {
     /** Applies the commands of {@code log} that follow the present state, with commits in between. */
     void play(CommandLog log, SplittableRandom random) {
         Pending pending = null;
-        int end = Math.min(log.length(), applied.size() + MOST_COMMANDS);
+        int end = Math.min(log.length(), applied.size() + MAX_COMMANDS);
         while (applied.size() < end) {
             CommandLog.Entry next = log.entries().get(applied.size());
             machine().apply(next.context(), next.command());

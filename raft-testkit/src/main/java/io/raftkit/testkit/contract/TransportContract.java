@@ -152,7 +152,7 @@ public abstract class TransportContract extends RunnerCheck {
         TransportPeer two = started("n2");
         TransportPeer.formCluster(one, two);
         exchange.awaitAnyDelivery(CONNECTS, one, two);
-        for (int life = 0; life < 3; life++) {
+        for (int restart = 0; restart < 3; restart++) {
             exchange.burst(one, two, 300);
             two.close();
             two = started("n2");

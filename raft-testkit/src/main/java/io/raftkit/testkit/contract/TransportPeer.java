@@ -33,9 +33,9 @@ final class TransportPeer implements AutoCloseable {
     }
 
     TransportPeer start() {
-        UUID life = UUID.nameUUIDFromBytes(Bytes.utf8(endpoint.toString()).toByteArray());
+        UUID uuid = UUID.nameUUIDFromBytes(Bytes.utf8(endpoint.toString()).toByteArray());
         transport.start(
-                new Transport.Local(GroupId.DEFAULT, endpoint, new Incarnation(life)), new Transport.Receiver() {
+                new Transport.Local(GroupId.DEFAULT, endpoint, new Incarnation(uuid)), new Transport.Receiver() {
                     @Override
                     public void receive(NodeId from, Envelope envelope) {
                         deliveries.arriving(TransportPeer.this, new DeliveryChecks.Delivery(from, id(), envelope));

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * operation are not part of the contradiction.
  */
 final class LinearizationProblem {
-    private record Loose(Operation operation, long invoked) {}
+    private record OptionalOp(Operation operation, long invoked) {}
 
     private final List<Operation> operations = new ArrayList<>();
-    private final List<Loose> optional = new ArrayList<>();
+    private final List<OptionalOp> optional = new ArrayList<>();
     private final int[] after;
     private final int[] twins;
 
@@ -30,16 +30,16 @@ final class LinearizationProblem {
             if (isDone && operation.returned() <= end) {
                 operations.add(operation);
             } else if (operation.outcome() != Outcome.FAILED && !model.isRead(operation.call())) {
-                optional.add(new Loose(operation, operation.invoked()));
+                optional.add(new OptionalOp(operation, operation.invoked()));
             }
         }
         for (Operation operation : relaxed) {
             if (!model.isRead(operation.call())) {
-                optional.add(new Loose(operation, Long.MIN_VALUE));
+                optional.add(new OptionalOp(operation, Long.MIN_VALUE));
             }
         }
         operations.sort(Comparator.comparingLong(Operation::invoked).thenComparingLong(Operation::number));
-        optional.sort(Comparator.comparingLong(Loose::invoked).thenComparingLong(each -> each.operation.number()));
+        optional.sort(Comparator.comparingLong(OptionalOp::invoked).thenComparingLong(each -> each.operation.number()));
         after = order == null ? new int[0] : chain(order);
         twins = twins();
     }
@@ -79,13 +79,13 @@ final class LinearizationProblem {
 
     /** Equal optional operations are interchangeable, so they are used in the order of their invocation. */
     private int[] twins() {
-        record What(Call call, Outcome outcome, @Nullable Object output) {}
+        record Signature(Call call, Outcome outcome, @Nullable Object output) {}
         int[] previous = new int[optional.size()];
-        Map<What, Integer> last = new HashMap<>();
+        Map<Signature, Integer> last = new HashMap<>();
         for (int i = 0; i < previous.length; i++) {
             Operation operation = optional.get(i).operation;
-            What what = new What(operation.call(), operation.outcome(), operation.output());
-            Integer twin = last.put(what, i);
+            Signature signature = new Signature(operation.call(), operation.outcome(), operation.output());
+            Integer twin = last.put(signature, i);
             previous[i] = twin == null ? -1 : twin;
         }
         return previous;

@@ -48,12 +48,12 @@ final class ConfigurationSyntax {
     /** For example {@code n4=learner}. */
     static String of(Member member) {
         String id = member.id().value();
-        boolean isFirstLife = member.incarnation().equals(ScriptedDisk.firstIncarnation(id));
-        boolean isMet = !member.incarnation().equals(Incarnation.UNKNOWN);
-        String life = !isMet ? "?" : isFirstLife ? "" : "/" + MessageFormatter.of(member.incarnation());
+        boolean isFirst = member.incarnation().equals(ScriptedDisk.firstIncarnation(id));
+        boolean isKnown = !member.incarnation().equals(Incarnation.UNKNOWN);
+        String incarnation = !isKnown ? "?" : isFirst ? "" : "/" + MessageFormatter.of(member.incarnation());
         String suffrage = member.isVoter() ? "" : "=" + member.suffrage().name().toLowerCase(Locale.ROOT);
         String address = member.address().equals(id) ? "" : ":" + member.address();
-        return id + life + suffrage + address + (member.priority() == 0 ? "" : "^" + member.priority());
+        return id + incarnation + suffrage + address + (member.priority() == 0 ? "" : "^" + member.priority());
     }
 
     /**
@@ -98,7 +98,7 @@ final class ConfigurationSyntax {
     private static Member with(Matcher parts, Member before, Function<String, Incarnation> incarnations) {
         Member member = before;
         if (parts.group(3) != null) {
-            member = member.with(life(parts.group(2), parts.group(3), incarnations));
+            member = member.with(incarnation(parts.group(2), parts.group(3), incarnations));
         }
         if (parts.group(4) != null) {
             member = member.with(Suffrage.valueOf(parts.group(4).toUpperCase(Locale.ROOT)));
@@ -109,13 +109,13 @@ final class ConfigurationSyntax {
         return parts.group(6) == null ? member : member.withPriority(Integer.parseInt(parts.group(6)));
     }
 
-    private static Incarnation life(String name, String digits, Function<String, Incarnation> incarnations) {
-        Incarnation life = incarnations.apply(name);
-        if (!MessageFormatter.of(life).equals(digits)) {
+    private static Incarnation incarnation(String name, String digits, Function<String, Incarnation> incarnations) {
+        Incarnation found = incarnations.apply(name);
+        if (!MessageFormatter.of(found).equals(digits)) {
             throw new IllegalArgumentException(
-                    "the incarnation of " + name + " is " + MessageFormatter.of(life) + ", not " + digits);
+                    "the incarnation of " + name + " is " + MessageFormatter.of(found) + ", not " + digits);
         }
-        return life;
+        return found;
     }
 
     /** The members of a new cluster, each with the first incarnation of its disk. */

@@ -22,7 +22,7 @@ import java.util.function.Predicate;
  */
 final class QuorumInvariants {
     /** A server that voted for a candidate, or acknowledged entries of a leader. */
-    private record Supporter(NodeId id, Incarnation life, NodeId leader, long term) {}
+    private record Supporter(NodeId id, Incarnation incarnation, NodeId leader, long term) {}
 
     private final Set<Supporter> votes = new HashSet<>();
     private final Map<Supporter, Long> acknowledged = new HashMap<>();
@@ -86,7 +86,7 @@ final class QuorumInvariants {
 
     private static boolean isOf(Member voter, Supporter supporter, NodeStatus leader) {
         return voter.id().equals(supporter.id())
-                && voter.isOf(supporter.life())
+                && voter.isOf(supporter.incarnation())
                 && leader.id().equals(supporter.leader())
                 && leader.term() == supporter.term();
     }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * even when its transcript is being rewritten.
  */
 final class SafetyInvariants {
-    private record Ballot(NodeId voter, Incarnation life, long term) {}
+    private record Ballot(NodeId voter, Incarnation incarnation, long term) {}
 
     /** An entry with the id of the one before it. */
     private record Link(LogEntry entry, LogId previous) {}

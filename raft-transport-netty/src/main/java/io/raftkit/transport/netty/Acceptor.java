@@ -40,14 +40,14 @@ final class Acceptor extends ChannelInitializer<Channel> {
     private final ChannelGroup channels;
     private final Listener listener;
 
-    /** The senders, recorded from their message connections. {@link #clientAddress} reads them on other threads. */
+    /** The senders on connections for messages. {@link #clientAddress} reads them on other threads. */
     private final Map<NodeId, Sender> senders = new ConcurrentHashMap<>();
 
     private final Map<NodeId, Sender> bulkSenders = new HashMap<>();
     private final Map<InetAddress, Integer> openByAddress = new HashMap<>();
 
     /** The addresses of connections whose handshake is not complete, the oldest first. */
-    private final Map<Channel, InetAddress> greeting = new LinkedHashMap<>();
+    private final Map<Channel, InetAddress> handshaking = new LinkedHashMap<>();
 
     private int open;
 
@@ -88,7 +88,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
         open++;
         openByAddress.merge(from, 1, Integer::sum);
         channels.add(channel);
-        greeting.put(channel, from);
+        handshaking.put(channel, from);
         channel.closeFuture().addListener(closed -> closed(channel, from));
         Handshake.install(channel.pipeline(), new AcceptorHandshake(context, this));
     }
@@ -119,10 +119,10 @@ final class Acceptor extends ChannelInitializer<Channel> {
         boolean isOwnLimit = openFrom(from) >= context.options().maxConnectionsPerAddress();
         InetAddress largest = isOwnLimit
                 ? from
-                : greeting.values().stream()
+                : handshaking.values().stream()
                         .max(Comparator.comparingInt(this::openFrom))
                         .orElse(from);
-        return greeting.entrySet().stream()
+        return handshaking.entrySet().stream()
                 .filter(each -> each.getValue().equals(largest))
                 .map(Map.Entry::getKey)
                 .findFirst();
@@ -133,7 +133,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
     }
 
     private void closed(Channel channel, InetAddress from) {
-        greeting.remove(channel);
+        handshaking.remove(channel);
         open--;
         openByAddress.computeIfPresent(from, (address, count) -> count == 1 ? null : count - 1);
         if (open <= context.options().maxConnections() / 2) {
@@ -175,7 +175,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
 
     /** Registers the connection of a server after the handshake, and closes its older connection. */
     void welcomed(Hello hello, Channel channel) {
-        greeting.remove(channel);
+        handshaking.remove(channel);
         NodeId from = hello.from().id();
         Sender sender = new Sender(channel, hello);
         Sender older = (hello.isBulk() ? bulkSenders : senders).put(from, sender);

@@ -43,7 +43,7 @@ final class Peer {
      *
      * @return whether the address was adopted; otherwise, this peer must be replaced
      */
-    boolean isStill(Endpoint server) {
+    boolean tryAdopt(Endpoint server) {
         boolean isSame = server.equals(addresses.configured()) || main.isConnectedTo(server.address());
         if (isSame) {
             addresses.configured(server);

@@ -227,14 +227,14 @@ final class PeerConnection {
     }
 
     /** Whether there is a connection with the server at this address. */
-    boolean isConnectedTo(String itsAddress) {
-        return connected && (address.equals(itsAddress) || addresses.isAnnounced(itsAddress));
+    boolean isConnectedTo(String peerAddress) {
+        return connected && (address.equals(peerAddress) || addresses.isAnnounced(peerAddress));
     }
 
     /** Tries this address first, because the other server has announced it. */
-    void announced(String itsAddress) {
+    void announced(String peerAddress) {
         if (channel == null) {
-            address = itsAddress;
+            address = peerAddress;
         }
     }
 

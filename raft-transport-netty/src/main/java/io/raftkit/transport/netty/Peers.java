@@ -57,7 +57,7 @@ final class Peers implements Acceptor.Listener {
         unknown.removeIf(membership::knows);
         for (Peer peer : List.copyOf(peers.values())) {
             Endpoint known = membership.find(peer.id());
-            if (unknown.contains(peer.id()) || (known != null && peer.isStill(known))) {
+            if (unknown.contains(peer.id()) || (known != null && peer.tryAdopt(known))) {
                 peer.recheck(membership);
             } else {
                 remove(peer.id());

@@ -49,14 +49,14 @@ public record SegmentHeader(
 
     /** Encodes the header to 256 bytes. */
     public byte[] encode() {
-        UUID life = incarnation.value();
+        UUID uuid = incarnation.value();
         ByteBuffer target = ByteBuffer.allocate(BYTES)
                 .putInt(MAGIC)
                 .putInt(FORMAT)
                 .putInt(0)
                 .putInt(chain.checksum())
-                .putLong(life.getMostSignificantBits())
-                .putLong(life.getLeastSignificantBits())
+                .putLong(uuid.getMostSignificantBits())
+                .putLong(uuid.getLeastSignificantBits())
                 .putLong(number)
                 .putLong(size)
                 .putLong(chain.sequence())

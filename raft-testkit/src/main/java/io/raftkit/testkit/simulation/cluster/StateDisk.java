@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The files of a node's state machine, if it keeps its state on disk. */
 final class StateDisk {
-    private static final int MOST_CHANGES_IN_CRASH = 40;
+    private static final int MAX_CHANGES_IN_CRASH = 40;
 
     private final CrashFileSystem files = CrashFileSystem.create();
     private @Nullable StateMachine machine;
@@ -48,7 +48,7 @@ final class StateDisk {
         if (crashed == null) {
             return;
         }
-        files.powerOffAfter(random.nextInt(MOST_CHANGES_IN_CRASH));
+        files.powerOffAfter(random.nextInt(MAX_CHANGES_IN_CRASH));
         crashed.finishQuietly();
         files.powerOff();
         try {

@@ -38,7 +38,7 @@ final class SessionClient {
     private final long thinkNanos;
     private final double silences;
     private final int mostPending;
-    private final Duration patience;
+    private final Duration callTimeout;
 
     /** The node whose process hosts the session; null if the client's own process does. */
     private @Nullable SimulatedNode host;
@@ -62,7 +62,7 @@ final class SessionClient {
         long silenceNanos = plan.sessions().silenceNanos();
         this.silences = silenceNanos == 0 ? 0 : (double) thinkNanos / silenceNanos;
         this.mostPending = Draw.one(random, 1, 3, 10);
-        this.patience = cluster.settings().config().electionTimeout().multipliedBy(Draw.one(random, 1, 4, 12));
+        this.callTimeout = cluster.settings().config().electionTimeout().multipliedBy(Draw.one(random, 1, 4, 12));
         scheduleNext();
     }
 
@@ -135,7 +135,7 @@ final class SessionClient {
         Bytes command = cluster.systemUnderTest().commands().apply(random);
         if (host == null && random.nextBoolean()) {
             cluster.propose(
-                    null, at, command, numbered -> decided(opened.propose(numbered, patience)), done -> pending--);
+                    null, at, command, numbered -> decided(opened.propose(numbered, callTimeout)), done -> pending--);
         } else {
             cluster.propose(host, at, command, opened::propose, done -> {
                 pending--;
@@ -149,7 +149,7 @@ final class SessionClient {
     /** Asks for the outcome of an undecided command until it is known, each time with a longer timeout. */
     private CompletableFuture<Bytes> decided(CompletableFuture<Bytes> answer) {
         CompletableFuture<Bytes> outcome = new CompletableFuture<>();
-        decide(outcome, answer, patience);
+        decide(outcome, answer, callTimeout);
         return outcome;
     }
 
@@ -177,7 +177,7 @@ final class SessionClient {
         ReadLevel level = Draw.one(
                 random,
                 ReadLevel.atLeast(opened.lastIndex()),
-                ReadLevel.boundedStaleness(patience),
+                ReadLevel.boundedStaleness(callTimeout),
                 ReadLevel.LOCAL,
                 ReadLevel.LINEARIZABLE);
         long least = level.index() > 0 ? seen : 0;

@@ -30,13 +30,13 @@ import java.util.function.LongConsumer;
  * Creates the data of a server that is the only member of a new cluster, from a snapshot of another cluster. The log
  * continues after the last entry in the snapshot; the members and the cluster id are new.
  */
-final class Seed {
+final class SnapshotImport {
     private static final int BUFFER_BYTES = 1 << 16;
 
     private final ClusterNode self;
     private final Path data;
 
-    Seed(ClusterNode self, Path data) {
+    SnapshotImport(ClusterNode self, Path data) {
         this.self = self;
         this.data = data;
     }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A new cluster that starts with a snapshot of another cluster. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-class SeedIT {
+class SnapshotImportIT {
     @TempDir
     Path directory;
 
@@ -62,7 +62,7 @@ class SeedIT {
         Path file = snapshotOfAnotherCluster();
         Path data = directory.resolve("new");
         ClusterNode self = new ClusterNode(1, new HostPort("127.0.0.1", 6001), new HostPort("127.0.0.1", 8001));
-        Snapshot seeded = new Seed(self, data).with(file, done -> {});
+        Snapshot seeded = new SnapshotImport(self, data).with(file, done -> {});
 
         assertThat(seeded.lastIncluded()).isEqualTo(new LogId(3, 900));
         try (RaftNode first = node(data, RaftNode.builder().id(NodeId.of("1")).members("1=127.0.0.1:6001"))) {
@@ -79,7 +79,8 @@ class SeedIT {
                 assertThat(value(joined, "old")).isEqualTo("kept");
             }
         }
-        assertThatThrownBy(() -> new Seed(self, data).with(file, done -> {})).hasMessageContaining("server's data");
+        assertThatThrownBy(() -> new SnapshotImport(self, data).with(file, done -> {}))
+                .hasMessageContaining("server's data");
     }
 
     private RaftNode node(Path data, RaftNodeBuilder builder) {

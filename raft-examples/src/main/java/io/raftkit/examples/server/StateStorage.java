@@ -5,7 +5,7 @@ import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.spi.StateMachine;
 
 /** The kind of storage for a server's pairs. The members of a cluster may use different kinds. */
-enum StatePlace {
+enum StateStorage {
     HEAP,
     DISK;
 
