@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log works without the libraries that only MapDB's collections need, see docs/STORAGE.md. */
+/** The log works without the libraries that only MapDB's collections need, see docs/USING.md. */
 class LogOnlyIT {
     private static final List<String> ONLY_FOR_COLLECTIONS =
             List.of("kotlin-stdlib", "eclipse-collections", "guava", "elsa", "lz4-java");
