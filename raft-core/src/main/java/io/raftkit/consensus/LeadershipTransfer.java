@@ -173,10 +173,12 @@ final class LeadershipTransfer {
             return server.outbox.oldestWriteWaits() >= MAX_STALLED_TIMEOUTS * server.electionTimeout();
         }
         if (server.now() >= firstAttempt) {
-            preferred().filter(id -> server.handoverBackoff.mayAsk(id, server.now())).ifPresent(id -> {
-                server.handoverBackoff.asked(id, server.now(), server.electionTimeout());
-                begin(id, null);
-            });
+            preferred()
+                    .filter(id -> server.handoverBackoff.mayAsk(id, server.now()))
+                    .ifPresent(id -> {
+                        server.handoverBackoff.asked(id, server.now(), server.electionTimeout());
+                        begin(id, null);
+                    });
         }
         return false;
     }

@@ -122,8 +122,8 @@ final class ListedPairs implements Pairs {
     Part next(long list) {
         Progress progress = lists.remove(list);
         if (progress == null) {
-            throw new IllegalStateException("the list was aborted: it was read too slowly while pairs changed, or"
-                    + " " + MAX_LISTS + " other lists were started, or a snapshot replaced the pairs");
+            throw new IllegalStateException("the list was aborted: it was read too slowly while pairs changed, or" + " "
+                    + MAX_LISTS + " other lists were started, or a snapshot replaced the pairs");
         }
         Part part = read(progress);
         if (!part.isLast()) {

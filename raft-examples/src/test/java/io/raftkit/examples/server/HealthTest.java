@@ -52,8 +52,10 @@ class HealthTest {
     void aNodeThatFindsNoLeaderIsReadyAfterAWhile() {
         assertThat(answer("ready", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER.minusNanos(1))))
                 .isEqualTo(503);
-        assertThat(answer("ready", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER))).isEqualTo(200);
-        assertThat(answer("serving", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER))).isEqualTo(503);
+        assertThat(answer("ready", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER)))
+                .isEqualTo(200);
+        assertThat(answer("serving", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER)))
+                .isEqualTo(503);
     }
 
     @Test

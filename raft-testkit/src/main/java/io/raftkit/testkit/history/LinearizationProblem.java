@@ -79,7 +79,8 @@ final class LinearizationProblem {
 
     /** Equal optional operations are interchangeable, so they are used in the order of their invocation. */
     private int[] twins() {
-        record Signature(Call call, Outcome outcome, @Nullable Object output) {}
+        record Signature(
+                Call call, Outcome outcome, @Nullable Object output) {}
         int[] previous = new int[optional.size()];
         Map<Signature, Integer> last = new HashMap<>();
         for (int i = 0; i < previous.length; i++) {
