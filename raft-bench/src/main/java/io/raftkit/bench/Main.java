@@ -6,12 +6,13 @@ import io.raftkit.bench.compare.HelpRequest;
 import io.raftkit.bench.compare.LatencyCommand;
 import io.raftkit.bench.compare.ReportCommand;
 import io.raftkit.bench.compare.ServersCommand;
+import io.raftkit.bench.compare.SummaryCommand;
 import io.raftkit.bench.compare.UsageException;
 import java.util.List;
 
 /**
- * Main class of the jar. Its commands are {@code compare}, {@code latency}, {@code failover}, {@code servers} and
- * {@code report}; JMH gets all other arguments, and lists its benchmarks with {@code -l}. {@code docs/BENCHMARKS.md}
+ * Main class of the jar. Its commands are {@code compare}, {@code latency}, {@code failover}, {@code servers},
+ * {@code report} and {@code summary}; JMH gets all other arguments, and lists its benchmarks with {@code -l}. {@code docs/BENCHMARKS.md}
  * explains all of them.
  */
 public final class Main {
@@ -23,6 +24,7 @@ public final class Main {
           failover   time until another leader commits
           servers    the example server beside etcd
           report     a page of results
+          summary    one table of several comparisons with other libraries
 
         COMMAND --help lists the options. All other arguments go to JMH: -l lists its benchmarks, -h its options,
         and .* runs them all, which takes hours. docs/BENCHMARKS.md explains what is measured.\
@@ -51,6 +53,7 @@ public final class Main {
             case "failover" -> FailoverCommand.run(all.subList(1, all.size()));
             case "servers" -> ServersCommand.run(all.subList(1, all.size()));
             case "report" -> ReportCommand.run(all.subList(1, all.size()));
+            case "summary" -> SummaryCommand.run(all.subList(1, all.size()));
             case "--help" -> System.out.println(HELP);
             default -> org.openjdk.jmh.Main.main(arguments);
         }

@@ -180,7 +180,7 @@ final class ReportTables {
     }
 
     /** The median, followed by the range if there is one. */
-    private static String format(String format, Spread spread) {
+    static String format(String format, Spread spread) {
         String median = format(format, spread.median());
         return spread.min() == spread.max()
                 ? median
@@ -188,7 +188,7 @@ final class ReportTables {
     }
 
     @SuppressWarnings("AnnotateFormatMethod") // the annotation would need a dependency
-    private static String format(String format, Object... values) {
+    static String format(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,26 @@ class ReportTest {
         assertThat(ReportPage.of(report))
                 .contains("111,728", "exit 1: &lt;no&gt; leader", "fsync of everything", "<polyline")
                 .doesNotContain("http");
+    }
+
+    @Test
+    void summaryComparesWithTheFastestOtherLibraryAndNamesFailures() {
+        Measurement failed = Measurement.failed(scenario("c", 16), 1, "exit 1");
+        Report compared = report(
+                List.of(measured("raftkit", 1, 3_000), measured("a", 1, 1_000), measured("b", 1, 2_000), failed));
+        Report alone = report(List.of(measured("raftkit", 1, 7_777)));
+
+        assertThat(SummaryCommand.text(List.of(compared, alone)))
+                .containsPattern("write +\\| +100 \\| +16 \\| +3,000 \\| +2,000 b \\| +1.50 \\|")
+                .contains("c failed: exit 1")
+                .doesNotContain("7,777");
+    }
+
+    @Test
+    void summaryNamesAMissingFile() {
+        assertThatThrownBy(() -> SummaryCommand.run(List.of("--in", "nowhere.json")))
+                .isInstanceOf(UsageException.class)
+                .hasMessageContaining("no file nowhere.json");
     }
 
     @Test
@@ -198,8 +219,9 @@ class ReportTest {
         Machine machine = new Machine("JDK", 2, "a processor", 1 << 30, "Linux", "ext4", 100, 200, 0.1);
         RaftLibrary.Settings settings =
                 new RaftLibrary.Settings("1.0", "fsync of everything", "TCP", "CRC32C", "defaults");
-        return new Report(
-                "compare", "now", machine, List.of("-Xmx1g"), Map.of("a", settings, "b", settings), measurements);
+        Map<String, RaftLibrary.Settings> libraries = new TreeMap<>();
+        measurements.forEach(each -> libraries.put(each.scenario().contender(), settings));
+        return new Report("compare", "now", machine, List.of("-Xmx1g"), libraries, measurements);
     }
 
     private static Scenario scenario(String library, int outstanding) {

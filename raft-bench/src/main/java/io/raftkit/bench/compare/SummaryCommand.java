@@ -1,0 +1,77 @@
+package io.raftkit.bench.compare;
+
+import static io.raftkit.bench.compare.ReportTables.format;
+
+import io.raftkit.bench.compare.RoundStatistics.Spread;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+
+/** The command {@code summary}: one table that sets RaftKit beside the fastest other library in several results. */
+public final class SummaryCommand {
+    private static final String OWN = "raftkit";
+    private static final Usage USAGE = new Usage(
+            "summary", "Prints one table of raftkit and the fastest other library in results of compare.", """
+                --in FILES             files results.json, separated by commas; target/bench-results/results.json
+                """);
+
+    private SummaryCommand() {}
+
+    /** Runs the command. */
+    public static void run(List<String> arguments) throws IOException {
+        List<Report> reports = new ArrayList<>();
+        for (String file : Options.parse(arguments, USAGE).texts("in", "target/bench-results/results.json")) {
+            if (!Files.isRegularFile(Path.of(file))) {
+                throw new UsageException("--in names the results of compare, but there is no file " + file);
+            }
+            reports.add(Report.read(Path.of(file)));
+        }
+        System.out.print(text(reports));
+    }
+
+    /** The table, followed by the conditions, warnings and failures of each report. */
+    static String text(List<Report> reports) {
+        TextTable table = new TextTable()
+                .row("workload", "keys", "concurrent", "RaftKit/s", "best other/s", "ratio", "p99 ms", "CPU us");
+        StringBuilder notes = new StringBuilder();
+        for (Report report : reports) {
+            report.byPoint().forEach((point, libraries) -> row(point, libraries).ifPresent(table::row));
+            notes.append('\n');
+            ReportTables.conditions(report).forEach((name, value) -> notes.append(format("- %s: %s%n", name, value)));
+            ReportTables.warning(report).ifPresent(text -> notes.append(format("- WARNING: %s%n", text)));
+            ReportTables.failures(report).forEach(text -> notes.append(format("- %s%n", text)));
+        }
+        return table + "\np99 and CPU time per request: RaftKit / best other.\n" + notes;
+    }
+
+    /** Empty unless RaftKit and another library have completed requests at this point. */
+    private static Optional<List<String>> row(Report.Point point, Map<String, RoundStatistics> libraries) {
+        RoundStatistics own = libraries.get(OWN);
+        Spread ratio = own == null ? null : own.ratioToBest(OWN, libraries);
+        if (own == null || ratio == null) {
+            return Optional.empty();
+        }
+        return libraries.entrySet().stream()
+                .filter(each -> !each.getKey().equals(OWN) && each.getValue().hasSucceeded())
+                .max(Comparator.comparingDouble(each -> each.getValue().median(Measurement::perSecond)))
+                .map(best -> List.of(
+                        point.workload(),
+                        format("%,d", point.keys()),
+                        String.valueOf(point.outstanding()),
+                        format("%,.0f", own.median(Measurement::perSecond)),
+                        format("%,.0f %s", best.getValue().median(Measurement::perSecond), best.getKey()),
+                        format("%.2f", ratio),
+                        both(own, best.getValue(), round -> round.latency().p99() / 1000),
+                        both(own, best.getValue(), Measurement::cpuMicrosPerOperation)));
+    }
+
+    private static String both(RoundStatistics own, RoundStatistics other, ToDoubleFunction<Measurement> value) {
+        return format("%,.1f / %,.1f", own.median(value), other.median(value));
+    }
+}
