@@ -172,8 +172,9 @@ final class Applier {
         reads.applied(lastApplied);
         events.deliver();
         sessionExpiry.applied(proposals::propose);
-        committer.applied(lastApplied, LogEntry.sizeBytes(entries)); // first: a snapshot may commit the state
-        snapshotTaker.applied(lastApplied, entries.size(), LogEntry.sizeBytes(entries), this::metadata);
+        long bytes = LogEntry.sizeBytes(entries);
+        committer.applied(lastApplied, bytes); // first: a snapshot may commit the state
+        snapshotTaker.applied(lastApplied, entries.size(), bytes, this::metadata);
         if (lastApplied < commitIndex) {
             schedule();
         }
