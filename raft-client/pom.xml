@@ -15,6 +15,7 @@
   <properties>
     <raftkit.module>io.raftkit.client</raftkit.module>
     <argLine>${test.brief.jvm}</argLine>
+    <forkCount>2</forkCount> <!-- the integration tests mostly wait -->
   </properties>
 
   <dependencies>

@@ -1,13 +1,18 @@
 package io.raftkit.examples;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +30,7 @@ public final class Jvm {
     private static final List<String> JARS_FIRST =
             Stream.concat(JARS.stream(), CLASS_PATH.stream()).distinct().toList();
 
-    private static final Path ARCHIVE = createArchive();
+    private static final Path ARCHIVE = sharedArchive();
 
     private Jvm() {}
 
@@ -50,19 +55,30 @@ public final class Jvm {
         return command;
     }
 
-    private static Path createArchive() {
-        try {
-            Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "cds");
-            listClassesOfServer(directory);
-            List<String> dump =
-                    java(JARS, "-Xshare:dump", "-XX:SharedClassListFile=classes", "-XX:SharedArchiveFile=archive");
-            start(dump, directory).onExit().join();
-            try (Stream<Path> files = Files.walk(directory)) {
-                files.forEach(file -> file.toFile().deleteOnExit());
+    /** The first JVM that needs the archive creates it. The others, and later builds with the same jars, reuse it. */
+    private static Path sharedArchive() {
+        String name = "cds-%08x".formatted(Objects.hash(JARS, Runtime.version()));
+        Path archive = Path.of("target", name + ".jsa").toAbsolutePath();
+        try (FileChannel channel = FileChannel.open(archive.resolveSibling(name + ".lock"), CREATE, WRITE)) {
+            var unused = channel.lock(); // until the channel is closed
+            long created = archive.toFile().lastModified();
+            if (JARS.stream().anyMatch(jar -> new File(jar).lastModified() > created)) {
+                create(archive);
             }
-            return directory.resolve("archive");
+            return archive;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void create(Path archive) throws IOException {
+        Path directory = Files.createTempDirectory(archive.getParent(), "cds");
+        listClassesOfServer(directory);
+        List<String> dump =
+                java(JARS, "-Xshare:dump", "-XX:SharedClassListFile=classes", "-XX:SharedArchiveFile=" + archive);
+        start(dump, directory).onExit().join();
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.forEach(file -> file.toFile().deleteOnExit());
         }
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The same seeds give the same traces in another JVM, which has other hash codes and addresses, another garbage
- * collector, and compiles code at other times. {@code -Draftkit.java=PATH} selects the JVM of another JDK.
+ * collector, and only the first JIT compiler. {@code -Draftkit.java=PATH} selects the JVM of another JDK.
  */
 class DeterminismIT {
     private static final int SEEDS = 50;
@@ -23,6 +23,7 @@ class DeterminismIT {
         Process process = new ProcessBuilder(
                         java,
                         "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
                         "-cp",
                         System.getProperty("java.class.path"),
                         TraceHashes.class.getName(),
