@@ -129,12 +129,12 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- Most of what they do is wait for processes and time: three at once, each in a process of its own. -->
+      <!-- Most of what they do is wait for processes and time: two at once, each in a process of its own. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>3</forkCount>
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <raftkit.repository>${settings.localRepository}</raftkit.repository>
