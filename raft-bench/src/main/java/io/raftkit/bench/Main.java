@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * Main class of the jar. Its commands are {@code compare}, {@code latency}, {@code failover}, {@code servers},
- * {@code report} and {@code summary}; JMH gets all other arguments, and lists its benchmarks with {@code -l}. {@code docs/BENCHMARKS.md}
- * explains all of them.
+ * {@code report} and {@code summary}; JMH gets all other arguments, and lists its benchmarks with {@code -l}.
+ * {@code docs/BENCHMARKS.md} explains all of them.
  */
 public final class Main {
     private static final String HELP = """

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,7 +52,9 @@ public final class SummaryCommand {
     }
 
     /** Empty unless RaftKit and another library have completed requests at this point. */
-    private static Optional<List<String>> row(Report.Point point, Map<String, RoundStatistics> libraries) {
+    private static Optional<List<String>> row(Report.Point point, Map<String, RoundStatistics> all) {
+        Map<String, RoundStatistics> libraries = new LinkedHashMap<>(all);
+        libraries.keySet().removeIf(name -> name.startsWith(OWN + "-")); // variants of RaftKit
         RoundStatistics own = libraries.get(OWN);
         Spread ratio = own == null ? null : own.ratioToBest(OWN, libraries);
         if (own == null || ratio == null) {
@@ -61,7 +64,7 @@ public final class SummaryCommand {
                 .filter(each -> !each.getKey().equals(OWN) && each.getValue().hasSucceeded())
                 .max(Comparator.comparingDouble(each -> each.getValue().median(Measurement::perSecond)))
                 .map(best -> List.of(
-                        point.workload(),
+                        ReportTables.workload(point),
                         format("%,d", point.keys()),
                         String.valueOf(point.outstanding()),
                         format("%,.0f", own.median(Measurement::perSecond)),

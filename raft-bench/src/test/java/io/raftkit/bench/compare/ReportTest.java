@@ -98,12 +98,16 @@ class ReportTest {
     @Test
     void summaryComparesWithTheFastestOtherLibraryAndNamesFailures() {
         Measurement failed = Measurement.failed(scenario("c", 16), 1, "exit 1");
-        Report compared = report(
-                List.of(measured("raftkit", 1, 3_000), measured("a", 1, 1_000), measured("b", 1, 2_000), failed));
+        Report compared = report(List.of(
+                measured("raftkit", 1, 3_000),
+                measured("a", 1, 1_000),
+                measured("b", 1, 2_000),
+                measured("raftkit-session", 1, 2_500),
+                failed));
         Report alone = report(List.of(measured("raftkit", 1, 7_777)));
 
         assertThat(SummaryCommand.text(List.of(compared, alone)))
-                .containsPattern("write +\\| +100 \\| +16 \\| +3,000 \\| +2,000 b \\| +1.50 \\|")
+                .containsPattern("write, 256 B, 3 nodes +\\| +100 \\| +16 \\| +3,000 \\| +2,000 b \\| +1.50 \\|")
                 .contains("c failed: exit 1")
                 .doesNotContain("7,777");
     }
