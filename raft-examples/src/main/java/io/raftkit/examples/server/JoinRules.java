@@ -66,7 +66,7 @@ record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAnnouncem
         return MessageDigest.isEqual(presented.toByteArray(), sign(token, applicant));
     }
 
-    /** The signature is valid only for this node and incarnation, and does not reveal the token. */
+    /** The signature covers the applicant's id, address and incarnation, and does not reveal the token. */
     private static byte[] sign(byte[] token, Member applicant) {
         String text = "join " + applicant.endpoint() + " " + applicant.incarnation();
         try {

@@ -45,7 +45,7 @@ final class NodeLoop implements EventLoop {
         this.loop = group.next();
     }
 
-    /** The thread factory, which gives all threads names of the same form. */
+    /** A factory whose threads are all called {@code name}, without a number. */
     static DefaultThreadFactory threads(String name) {
         return new DefaultThreadFactory(name, true) {
             @Override
