@@ -34,11 +34,12 @@ import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.Transport;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -64,8 +65,8 @@ public final class NodeRuntime implements SessionLink, AutoCloseable {
     /** Whether the state machine is reserved for this node. */
     private boolean isMachineClaimed;
 
-    /** Called when the node fails or is closed, perhaps several times. */
-    private final Set<Runnable> onStop = ConcurrentHashMap.newKeySet();
+    /** Called when the node fails or is closed, perhaps several times. Ordered, so that simulations repeat. */
+    private final Set<Runnable> onStop = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private final AtomicBoolean isTransportClosed = new AtomicBoolean();
     private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -247,7 +248,7 @@ public final class NodeRuntime implements SessionLink, AutoCloseable {
     }
 
     private void failPendingRequests(NodeComponent started) {
-        onStop.forEach(Runnable::run);
+        List.copyOf(onStop).forEach(Runnable::run);
         started.proposals().close();
         started.reads().close();
         started.changes().close();

@@ -18,9 +18,9 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,8 +56,8 @@ public final class SnapshotTaker {
     private final Lifecycle lifecycle;
     private final TrailingLog trailing;
 
-    /** Requests without an answer. From any thread. */
-    private final Set<CompletableFuture<Snapshot>> pending = ConcurrentHashMap.newKeySet();
+    /** Requests without an answer. From any thread. Ordered, so that simulations repeat. */
+    private final Queue<CompletableFuture<Snapshot>> pending = new ConcurrentLinkedQueue<>();
 
     /**
      * Those of them that came while a snapshot was being written, which may lack entries applied before the request.

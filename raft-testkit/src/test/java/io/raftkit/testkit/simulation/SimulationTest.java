@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,20 @@ class SimulationTest {
     @Test
     void bugFoundWithMovingNodesStaysFixed() {
         assertThat(Simulation.of(96000762).run().acknowledged()).isPositive();
+    }
+
+    /** Regression test: a removed node of an old version asks to return after the cluster has begun to use sessions. */
+    @Test
+    void refusingARemovedNodeOfAnOldVersionIsNoViolation() {
+        assertThat(Simulation.of(98000898).run().acknowledged()).isPositive();
+    }
+
+    /** Regression test: in these seeds, a node stops while it has several sessions, whose order once was random. */
+    @ParameterizedTest
+    @ValueSource(longs = {81, 358})
+    void sessionsOfAStoppedNodeEndInTheSameOrderInEachRun(long seed) {
+        Stream<Long> hashes = Stream.generate(() -> Simulation.of(seed).run().traceHash());
+        assertThat(hashes.limit(8).distinct()).hasSize(1);
     }
 
     @Test

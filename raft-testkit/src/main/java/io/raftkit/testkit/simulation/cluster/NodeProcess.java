@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.cluster;
 
 import io.raftkit.RaftNode;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Snapshot;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One process of a node, from its start to its crash or stop. */
 final class NodeProcess implements VirtualTime.Owner, NodeListener {
+    /** In the leader's reason for refusing a node that lacks a feature in use. */
+    private static final String OLD_VERSION = "start it with the version of the members";
+
     private final SimulatedNode node;
     private final SimulatedCluster cluster;
     private final NodeView view;
@@ -193,9 +197,18 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
     /** This is a violation, because all nodes run correct code and no disk is rolled back. */
     @Override
     public void suspicious(NodeId from, String what) {
+        if (what.contains(OLD_VERSION) && !isOldMember(from)) {
+            return; // the cluster has begun to use a feature after this node was removed or upgraded
+        }
         cluster.observers()
                 .report(new Violation(
                         "No Unexpected Error", node.id() + " ignores a message from " + from + ": " + what));
+    }
+
+    private boolean isOldMember(NodeId id) {
+        return status != null
+                && status.configuration().member(id).isPresent()
+                && cluster.node(id).newestFeatures() < Levels.NEWEST;
     }
 
     @Override
