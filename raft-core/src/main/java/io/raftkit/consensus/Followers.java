@@ -48,14 +48,21 @@ final class Followers {
     private void follow(Member member) {
         Progress known = progress.get(member.id());
         if (known == null || !known.incarnation().equals(member.incarnation())) {
-            restart(member);
+            start(member, server.now());
         }
     }
 
-    /** Forgets the progress of a member whose log may be empty again. */
+    /**
+     * Forgets the progress of a member whose log may be empty again. That does not count as a response: a member that
+     * can send but not receive introduces itself again and again.
+     */
     void restart(Member member) {
+        start(member, lastContact(member.id()));
+    }
+
+    private void start(Member member, long lastContact) {
         int window = server.config.maxInFlightMessages();
-        progress.put(member.id(), new Progress(member.incarnation(), server.log.lastIndex() + 1, window, server.now()));
+        progress.put(member.id(), new Progress(member.incarnation(), server.log.lastIndex() + 1, window, lastContact));
     }
 
     @Nullable
@@ -89,13 +96,13 @@ final class Followers {
         return follower == null ? 0 : follower.matchIndex();
     }
 
-    /** When the follower last sent a message; for the leader itself, now. */
+    /** When the follower last responded; for the leader itself, now. */
     long lastContact(NodeId id) {
         Progress follower = progress.get(id);
         return follower == null || id.equals(server.self) ? server.now() : follower.lastContact();
     }
 
-    /** Whether the follower has sent a message within the last election timeout. */
+    /** Whether the follower has responded within the last election timeout. */
     boolean isAlive(NodeId id) {
         return server.now() - lastContact(id) < server.electionTimeout();
     }

@@ -32,7 +32,7 @@ final class Progress {
     private long matchIndex;
     private long nextIndex;
 
-    /** When the follower last sent a message. */
+    /** When the follower last responded. */
     private long lastContact;
 
     /** When {@code matchIndex} last advanced, or entries were sent while none were in flight. */
@@ -58,13 +58,13 @@ final class Progress {
      */
     private final Incarnation incarnation;
 
-    Progress(Incarnation incarnation, long nextIndex, int window, long now) {
+    Progress(Incarnation incarnation, long nextIndex, int window, long lastContact) {
         this.incarnation = incarnation;
         this.nextIndex = nextIndex;
         this.probed = nextIndex - 1;
         this.inFlight = new long[window];
-        this.lastContact = now;
-        this.lastProgress = now;
+        this.lastContact = lastContact;
+        this.lastProgress = lastContact;
     }
 
     Incarnation incarnation() {

@@ -89,6 +89,19 @@ class NewServersTest {
         assertThat(inForce().voters()).contains(N4);
     }
 
+    @Test
+    void aChangeIsGivenUpIfTheNewVoterCanSendButNotReceive() {
+        addN4(Suffrage.VOTER);
+        List<Effect> effects = new ArrayList<>();
+        for (int i = 0; i <= 100; i++) {
+            leader.acknowledgesEverything(N2);
+            leader.receives(N4, introduction(N4));
+            effects.addAll(leader.after(100).ticks());
+        }
+        refusal(Effect.Failure.UNREACHABLE, effects);
+        assertThat(inForce()).isEqualTo(THREE);
+    }
+
     /** Adds n4 by entry 4, with its incarnation. */
     private void addN4(Suffrage suffrage) {
         leader.changesTo(THREE.with(joining(N4, suffrage)));
