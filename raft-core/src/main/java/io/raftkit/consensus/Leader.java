@@ -333,7 +333,11 @@ final class Leader extends Role {
 
     @Override
     public Role onIntroduce(Message.Introduce message) {
-        membership.introduced(server.sender(), message.incarnation(), message.nonce());
+        NodeId from = server.sender();
+        membership.introduced(from, message.incarnation(), message.nonce());
+        if (LeaderSearch.isSearch(message)) {
+            membership.reportRemoval(from);
+        }
         return this;
     }
 

@@ -1,13 +1,21 @@
 package io.raftkit.consensus;
 
 import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a leader that has joined the cluster while this server was away, if this server has also moved. Neither of the
- * two knows the other's address then. This server asks the members that it knows for their configuration, and contacts
- * the others in it: the connection tells the leader where this server is.
+ * Finds a leader that does not contact this server. This server asks the members that it knows for their configuration,
+ * and contacts the others in it. Two kinds of servers need that:
+ *
+ * <ul>
+ *   <li>One that has moved, while the leader has joined in its absence. Neither of the two knows the other's address;
+ *       the connection tells the leader where this server is.
+ *   <li>A learner or observer that has missed its removal. It asks for no pre-votes, so only the leader's answer to
+ *       this search tells it.
+ * </ul>
  */
 final class LeaderSearch {
     /** Most elections are over by then. */
@@ -18,24 +26,52 @@ final class LeaderSearch {
     /** The index of the newest configuration that a member has reported in this search. */
     private long newestIndex;
 
+    /** The configuration that has admitted this server; null if it has restarted since. */
+    private @Nullable Configuration admitting;
+
+    /** Notes the members to ask while the log is still empty. */
+    void admitted(Configuration by) {
+        admitting = by;
+    }
+
+    /** Called when the server hears from a leader. */
+    void end() {
+        timeouts = 0;
+    }
+
+    private Configuration known(Server server) {
+        return admitting != null && server.configurationIndex() == 0 ? admitting : server.configuration();
+    }
+
     /** Called whenever the server has not heard from a leader for an election timeout. */
     void timedOut(Server server) {
-        if (++timeouts % TIMEOUTS_PER_SEARCH == 0 && !server.unrecordedAddress().isEmpty()) {
+        if (++timeouts % TIMEOUTS_PER_SEARCH == 0 && isNeeded(server)) {
             newestIndex = 0;
-            introduce(server, server.configuration().endpoints());
+            introduce(server, known(server).endpoints());
         }
+    }
+
+    private static boolean isNeeded(Server server) {
+        return !server.unrecordedAddress().isEmpty() || (!server.isVoter() && !server.knowsItsRemoval());
+    }
+
+    /**
+     * Whether the message belongs to a search. A newcomer sends a nonce. Newcomers of older versions send none, but
+     * they ignore {@link Message.Removed}.
+     */
+    static boolean isSearch(Message.Introduce message) {
+        return message.nonce() == 0;
     }
 
     /** Contacts the servers in a member's answer that are new to this one. The configuration in force stays. */
     void answered(Server server, Message.IntroduceResponse response) {
-        boolean isSearching =
-                timeouts >= TIMEOUTS_PER_SEARCH && !server.unrecordedAddress().isEmpty();
-        if (!isSearching || !server.configuration().concerns(server.sender()) || response.index() < newestIndex) {
+        boolean isSearching = timeouts >= TIMEOUTS_PER_SEARCH && isNeeded(server);
+        if (!isSearching || !known(server).concerns(server.sender()) || response.index() < newestIndex) {
             return;
         }
         newestIndex = response.index();
         List<Endpoint> unknown = response.configuration().endpoints().stream()
-                .filter(member -> !server.configuration().concerns(member.id()))
+                .filter(member -> !known(server).concerns(member.id()))
                 .toList();
         if (!unknown.isEmpty()) {
             server.outbox.add(new Effect.Discovered(unknown));

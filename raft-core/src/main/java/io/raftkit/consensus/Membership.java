@@ -36,7 +36,7 @@ final class Membership {
     /** Silence after which a server with an empty disk may take a member's place. */
     private static final long REPLACEABLE_AFTER_NANOS = 60_000_000_000L;
 
-    /** Election timeouts without a message from a new voter after which the change is given up. */
+    /** Election timeouts without a response from a new voter after which the change is given up. */
     private static final int MAX_SILENT_TIMEOUTS = 10;
 
     private record Pending(RequestId request, Configuration before, Configuration target) {}
@@ -392,6 +392,16 @@ final class Membership {
             followers.restart(member);
         }
         answer(from, nonce);
+    }
+
+    /**
+     * Tells a server that searches for the leader if it was removed. A follower or a deposed leader must not do that:
+     * it may not know yet that the server was added.
+     */
+    void reportRemoval(NodeId searching) {
+        if (isReady() && server.quorum().holds(followers::isAlive) && server.isRemoved(searching)) {
+            server.outbox.send(searching, new Message.Removed(server.configurationIndex()));
+        }
     }
 
     /**

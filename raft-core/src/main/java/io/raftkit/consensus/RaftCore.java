@@ -37,7 +37,7 @@ public final class RaftCore {
      *
      * @param id the member
      * @param matchIndex the last entry that is known to be durable there
-     * @param silentNanos nanoseconds since its last message
+     * @param silentNanos nanoseconds since its last response
      */
     public record Replica(NodeId id, long matchIndex, long silentNanos) {}
 
@@ -285,6 +285,11 @@ public final class RaftCore {
      */
     public void setBehind(boolean isBehind) {
         server.isBehind = isBehind;
+    }
+
+    /** Whether this server was told of its removal, and has no later configuration. */
+    public boolean knowsItsRemoval() {
+        return server.knowsItsRemoval();
     }
 
     /** The other members if this server leads; otherwise none. */

@@ -255,7 +255,12 @@ final class Server {
 
     /** Whether this server could lead if it were a voter: it may vote, is not removed, and its disk responds. */
     boolean isFitToLead() {
-        return mayVote() && removedBy < Math.max(configurationIndex(), 1) && !isDiskStalled();
+        return mayVote() && !knowsItsRemoval() && !isDiskStalled();
+    }
+
+    /** Whether this server was told of its removal, and has no later configuration. */
+    boolean knowsItsRemoval() {
+        return removedBy >= Math.max(configurationIndex(), 1);
     }
 
     /** Whether a write has been pending for an election timeout. */
@@ -266,6 +271,7 @@ final class Server {
     /** Notes a message from the leader, which renews its lease (diss. 6.4.1). */
     void heardFromLeader() {
         lastLeaderContact = now();
+        search.end();
     }
 
     /** When this server may vote for another leader, by the lease of the configuration in force. */
@@ -279,7 +285,8 @@ final class Server {
 
     /** Notes that another server has committed a configuration without this one. */
     void removed(long configurationIndex) {
-        boolean isNewer = configurationIndex > removedBy && configurationIndex >= configurationIndex();
+        boolean isNewer =
+                configurationIndex > removedBy && configurationIndex >= Math.max(configurationIndex(), admittedBy);
         if (isNewer) {
             removedBy = configurationIndex;
             outbox.add(new Effect.Removed(configurationIndex));
@@ -297,6 +304,7 @@ final class Server {
     /** Notes that a cluster has admitted this new server. The log will bring everything else. */
     void admitted(Configuration by, long index) {
         admittedBy = index;
+        search.admitted(by);
         isAdmittedVoter = by.isVoter(self, incarnation);
         outbox.add(new Effect.Reconfigured(by));
     }

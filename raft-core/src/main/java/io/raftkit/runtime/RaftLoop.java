@@ -283,7 +283,7 @@ final class RaftLoop implements Effect.Visitor {
     @Override
     public void reconfigured(Effect.Reconfigured effect) {
         peers.reconfigured(effect.configuration());
-        lifecycle.reconfigured(effect.configuration());
+        lifecycle.reconfigured(effect.configuration(), core.knowsItsRemoval());
     }
 
     @Override

@@ -11,10 +11,12 @@ import static io.raftkit.consensus.TestCore.N3;
 import static io.raftkit.consensus.TestCore.N4;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Servers are removed from the cluster, including its leader (diss. 4.2.2, 4.2.3). */
@@ -95,6 +97,69 @@ class RemovalTest {
         leader.commitsWith(N2);
         assertThat(leader.receives(N3, Given.requestPreVote(3, "1@1")))
                 .containsExactly(send(N3, new Message.Removed(3)));
+    }
+
+    /** It asks for no pre-votes. */
+    @Test
+    void anObserverWithoutALeaderSearchesUntilItLearnsOfItsRemoval() {
+        TestCore observer = TestCore.of(3)
+                .configuration(1, THREE.with(member("n1").with(Suffrage.OBSERVER)))
+                .start();
+        assertThat(messagesOfFiveTimeouts(observer)).containsExactly(question("n1"), question("n1"));
+        assertThat(observer.receives(N2, new Message.Removed(7))).containsExactly(new Effect.Removed(7));
+        assertThat(messagesOfFiveTimeouts(observer)).isEmpty();
+    }
+
+    @Test
+    void onlyTheLeaderAnswersASearchWithTheRemoval() {
+        leader.changesTo(THREE.without(N3));
+        assertThat(Given.messages(leader.receives(N3, question("n3"))))
+                .as("not committed yet")
+                .hasOnlyElementsOfType(Message.IntroduceResponse.class);
+        leader.commitsWith(N2);
+        assertThat(leader.receives(N3, question("n3"))).contains(send(N3, new Message.Removed(3)));
+
+        TestCore follower = TestCore.of(3).start();
+        follower.receives(N2, Given.heartbeat(1, "1@1", 1));
+        assertThat(Given.messages(follower.receives(N4, question("n4"))))
+                .hasOnlyElementsOfType(Message.IntroduceResponse.class);
+    }
+
+    /** It may have been paused while its successor added the server. */
+    @Test
+    void aLeaderThatHasNotHeardFromAMajorityReportsNoRemoval() {
+        assertThat(Given.messages(leader.after(1_000).receives(N4, question("n4"))))
+                .noneMatch(Message.Removed.class::isInstance);
+    }
+
+    @Test
+    void anAdmittedServerWithAnEmptyLogSearchesAndIgnoresAnEarlierRemoval() {
+        TestCore admitted = TestCore.of(3).log().joins(Suffrage.OBSERVER).start();
+        admitted.receives(
+                N2, new Message.IntroduceResponse(THREE.with(member("n1").with(Suffrage.OBSERVER)), 20));
+        admitted.persistsEverything();
+        assertThat(messagesOfFiveTimeouts(admitted)).containsExactly(question("n1"), question("n1"));
+        assertThat(admitted.receives(N2, new Message.Removed(10))).isEmpty();
+        assertThat(admitted.receives(N2, new Message.Removed(21))).containsExactly(new Effect.Removed(21));
+    }
+
+    /** A late answer could otherwise arrive after it was added. */
+    @Test
+    void aServerThatWaitsToBeAddedIsNotToldOfARemoval() {
+        Message introduction = new Message.Introduce(Given.incarnation("n4"), ClusterId.NONE, 42, 0);
+        assertThat(Given.messages(leader.receives(N4, introduction)))
+                .hasOnlyElementsOfType(Message.IntroduceResponse.class);
+    }
+
+    private static Message question(String from) {
+        return new Message.Introduce(Given.incarnation(from), ClusterId.NONE);
+    }
+
+    private static List<Message> messagesOfFiveTimeouts(TestCore server) {
+        return Stream.generate(server::timesOut)
+                .limit(5)
+                .flatMap(effects -> Given.messages(effects).stream())
+                .toList();
     }
 
     /** The entry that removes it is only in its own log, so no other server can win (diss. Figure 4.6). */

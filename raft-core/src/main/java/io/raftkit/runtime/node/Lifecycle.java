@@ -209,8 +209,9 @@ public final class Lifecycle implements DiskListener {
         callListener(() -> listener.roleChanged(status));
     }
 
-    public void reconfigured(Configuration configuration) {
-        isRemoved &= !configuration.concerns(settings.self());
+    /** Reports a configuration. One that precedes this node's removal may arrive late, and does not undo it. */
+    public void reconfigured(Configuration configuration, boolean precedesRemoval) {
+        isRemoved = precedesRemoval || (isRemoved && !configuration.concerns(settings.self()));
         Object change = configuration.isJoint() ? ", joint with " + configuration.outgoing() : "";
         LOG.info("{} configuration: {}{}", settings, configuration.members(), change);
         measured(each -> each.configurationChanged(configuration));
