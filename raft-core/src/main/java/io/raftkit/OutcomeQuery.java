@@ -38,8 +38,8 @@ final class OutcomeQuery {
     private final CompletableFuture<Bytes> answer = new CompletableFuture<>();
 
     /**
-     * The number of requests whose commands are decided. They are not sent again: if the servers accept only some of
-     * the requests, these could otherwise crowd out the rest forever.
+     * The number of requests that are decided, also by the end of their session. They are not sent again: if the
+     * servers accept only some of the requests, these could otherwise crowd out the rest forever.
      */
     private final AtomicInteger decided = new AtomicInteger();
 
@@ -114,19 +114,22 @@ final class OutcomeQuery {
     private void send() {
         for (int i = decided.get(); i < requests.size() - 1; i++) {
             int upTo = i + 1;
-            var unused = link.applyRequest(requests.get(i), cluster).whenComplete((applied, failure) -> {
-                if (failure instanceof ResultTooLongException || (applied != null && isDecided(applied))) {
-                    decided.accumulateAndGet(upTo, Math::max);
-                }
-            });
+            var unused = link.applyRequest(requests.get(i), cluster)
+                    .whenComplete((applied, failure) -> earlierAnswered(upTo, applied, failure));
         }
         var unused =
                 link.applyRequest(requests.get(requests.size() - 1), cluster).whenComplete(this::answered);
     }
 
+    private void earlierAnswered(int upTo, @Nullable Applied applied, @Nullable Throwable failure) {
+        if (failure instanceof ResultTooLongException || (applied != null && isDecided(applied))) {
+            decided.accumulateAndGet(upTo, Math::max);
+        }
+    }
+
     private static boolean isDecided(Applied applied) {
         return switch (SessionResponse.decode(applied.result()).status()) {
-            case DONE, ANSWERED, SKIPPED -> true;
+            case DONE, ANSWERED, SKIPPED, EXPIRED -> true;
             default -> false;
         };
     }

@@ -52,6 +52,13 @@ class SessionTest {
         return cluster.text(cluster.leader().query(Bytes.EMPTY));
     }
 
+    private void restartWithRoomForOneRequest(String id) {
+        RaftConfig small =
+                RaftConfig.builder().maxCommandBytes(256).maxPendingBytes(300).build();
+        cluster.stop(id);
+        cluster.start(id, builder -> builder.members(MEMBERS).config(small));
+    }
+
     private static String numbered(int from, int to) {
         return IntStream.rangeClosed(from, to).mapToObj(i -> i + " ").reduce("", String::concat);
     }
@@ -251,14 +258,27 @@ class SessionTest {
         CompletableFuture<Bytes> last = session.propose(Bytes.utf8("c "), Duration.ofSeconds(1));
         UndecidedException undecided = (UndecidedException)
                 assertThatThrownBy(() -> cluster.get(last)).cause().actual();
-        cluster.stop("n2");
-        RaftConfig small =
-                RaftConfig.builder().maxCommandBytes(256).maxPendingBytes(300).build();
-        cluster.start("n2", builder -> builder.members(MEMBERS).config(small));
+        restartWithRoomForOneRequest("n2");
 
         Bytes answer = cluster.get(Session.ask(cluster.node("n2"), undecided.handle(), Duration.ofSeconds(10)));
 
         assertThat(answer.toUtf8()).startsWith("a b c @");
+    }
+
+    @Test
+    void expiryIsFoundAlthoughTheServerAcceptsOneRequestAtATime() {
+        Session session = open("n1");
+        cluster.cut("n1", Duration.ofSeconds(1_000));
+        var unused = session.propose(Bytes.utf8("a "));
+        CompletableFuture<Bytes> last = session.propose(Bytes.utf8("b "), Duration.ofSeconds(1));
+        UndecidedException undecided = (UndecidedException)
+                assertThatThrownBy(() -> cluster.get(last)).cause().actual();
+        restartWithRoomForOneRequest("n2");
+        cluster.pass(TIMEOUT.multipliedBy(3));
+
+        CompletableFuture<Bytes> answer = Session.ask(cluster.node("n2"), undecided.handle(), Duration.ofSeconds(10));
+
+        assertThatThrownBy(() -> cluster.get(answer)).hasCauseInstanceOf(SessionExpiredException.class);
     }
 
     /** Its time is enough for one of the commands, which the next attempt does not send again. */
@@ -270,10 +290,7 @@ class SessionTest {
         CompletableFuture<Bytes> last = session.propose(Bytes.utf8("b "), Duration.ofSeconds(1));
         UndecidedException undecided = (UndecidedException)
                 assertThatThrownBy(() -> cluster.get(last)).cause().actual();
-        cluster.stop("n2");
-        RaftConfig small =
-                RaftConfig.builder().maxCommandBytes(256).maxPendingBytes(300).build();
-        cluster.start("n2", builder -> builder.members(MEMBERS).config(small));
+        restartWithRoomForOneRequest("n2");
         cluster.await(() -> cluster.node("n2").status().leader() != null);
 
         CompletableFuture<Bytes> brief = Session.ask(cluster.node("n2"), undecided.handle(), Duration.ofMillis(90));
