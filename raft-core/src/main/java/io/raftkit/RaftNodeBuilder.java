@@ -20,6 +20,7 @@ import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The node owns the stores, the transport and the event loops: it closes them when it is closed.
  */
 public final class RaftNodeBuilder {
+    private static final Duration DEFAULT_LINGER = Duration.ofNanos(600_000);
+    private static final Duration MAX_LINGER = Duration.ofMillis(10);
+
     private @Nullable NodeId id;
     private List<Endpoint> members = List.of();
     private @Nullable Suffrage joinAs;
@@ -48,6 +52,7 @@ public final class RaftNodeBuilder {
     private @Nullable EventLoops loops;
     private @Nullable RandomGenerator random;
     private boolean isNonBlocking;
+    private Duration linger = DEFAULT_LINGER;
     private Levels levels = new Levels(Levels.NEWEST, 0);
 
     RaftNodeBuilder() {}
@@ -162,6 +167,19 @@ public final class RaftNodeBuilder {
     }
 
     /**
+     * How long a leader may wait for as many new proposals as it has just answered, so that they share one sync; 0 to
+     * 10 ms, default 0.6 ms. The time counts from when it begins to apply the answered ones. Linearizable reads wait
+     * for a third of that, to share a round of heartbeats. Without epoll, Netty may round both up to milliseconds.
+     */
+    public RaftNodeBuilder linger(Duration value) {
+        if (value.isNegative() || value.compareTo(MAX_LINGER) > 0) {
+            throw new IllegalArgumentException("linger is " + value + " but must be from 0 to 10 ms");
+        }
+        linger = value;
+        return this;
+    }
+
+    /**
      * The highest {@linkplain Levels features} that the cluster may begin to use, 0 to {@link Levels#NEWEST}; default
      * the newest. The cluster begins to use them when a client first opens a session, or when all members declare an
      * {@linkplain #applicationVersion application version}, and older versions of RaftKit cannot open its data from
@@ -200,7 +218,8 @@ public final class RaftNodeBuilder {
     public RaftNode build() {
         NodeId self = required(id, "id");
         RandomGenerator source = random == null ? new SplittableRandom(new SecureRandom().nextLong()) : random;
-        NodeSettings settings = new NodeSettings(group, self, members, joinAs, config, source, isNonBlocking, levels);
+        NodeSettings settings =
+                new NodeSettings(group, self, members, joinAs, config, source, isNonBlocking, linger, levels);
         StateMachine machine = required(stateMachine, "stateMachine");
         if (isNonBlocking && machine instanceof DurableStateMachine) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");

@@ -238,7 +238,16 @@ final class PendingProposals {
             accepted.removeIf(Batch::isDecided);
         }
         lost.forEach(request -> decide(request, Outcome.LOST, 0, Bytes.EMPTY, null));
+        inbox.answeringProposals(countRequests(waiting));
         return waiting;
+    }
+
+    private static int countRequests(@Nullable RequestId[] waiting) {
+        int count = 0;
+        for (RequestId request : waiting) {
+            count += request == null ? 0 : 1;
+        }
+        return count;
     }
 
     private static void match(

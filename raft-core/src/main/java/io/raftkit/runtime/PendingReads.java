@@ -174,6 +174,8 @@ final class PendingReads {
         Batch started = add(mayUseLease ? Source.LEASE : Source.QUORUM, 0, new Read(query, answer));
         if (started != null) {
             inbox.offer(() -> seal(started), mayUseLease);
+        } else if (!mayUseLease) {
+            inbox.readJoined();
         }
         return answer;
     }
@@ -343,6 +345,9 @@ final class PendingReads {
         ClockReading asOf = freshAsOf;
         if (batch.source == Source.QUORUM && (asOf == null || batch.receivedAt() > asOf.nanos())) {
             freshAsOf = batch.receivedAt;
+        }
+        if (batch.source == Source.QUORUM) {
+            inbox.answeringReads(batch.reads.size());
         }
         batch.reads.forEach(this::answer);
     }

@@ -5,17 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.RaftNode;
 import io.raftkit.error.DiskFullException;
 import io.raftkit.error.RaftException;
-import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.LogEntry;
-import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.DiskListener;
-import io.raftkit.spi.LogStore;
-import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.StateMachine;
 import java.io.InputStream;
@@ -27,7 +22,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,39 +38,13 @@ class FullDiskTest {
     private List<RaftNode> nodes = List.of();
 
     /** A log in memory. The test reports the state of its disk. */
-    private static final class FillableLog implements LogStore {
-        private final MemoryLogStore log = new MemoryLogStore();
+    private static final class FillableLog extends OverridableLog {
         private DiskListener listener = DiskListener.NONE;
 
         @Override
         public RecoveredLog recover(Context context) {
             listener = context.listener();
-            return log.recover(context);
-        }
-
-        @Override
-        public CompletionStage<Void> write(LogWrite write) {
-            return log.write(write);
-        }
-
-        @Override
-        public CompletionStage<Void> reset(LogId lastIncluded) {
-            return log.reset(lastIncluded);
-        }
-
-        @Override
-        public List<LogEntry> read(long after, long upTo, long maxBytes) {
-            return log.read(after, upTo, maxBytes);
-        }
-
-        @Override
-        public void compact(LogId upTo) {
-            log.compact(upTo);
-        }
-
-        @Override
-        public void close() {
-            log.close();
+            return super.recover(context);
         }
     }
 

@@ -35,6 +35,12 @@ public final class Inbox {
      */
     private static final long ROOM_FOR_SMALL_MESSAGES = 64 << 10;
 
+    /** Proposals of this size together do not linger: writing them takes longer than the sync. */
+    private static final long MAX_LINGERING_BYTES = 128 << 10;
+
+    /** Reads linger for the time of proposals divided by this number, because they wait for no sync. */
+    private static final int READ_LINGER_DIVISOR = 3;
+
     private final Queue<Input> inputs = new ConcurrentLinkedQueue<>();
 
     /** Guarded by itself. A concurrent queue would allocate a node for each proposal, at a measurable cost. */
@@ -49,6 +55,8 @@ public final class Inbox {
     private final AtomicLong messageBytes = new AtomicLong();
     private final AtomicLong proposalBytes = new AtomicLong();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final Linger proposalLinger;
+    private final Linger readLinger;
     private final EventLoop raft;
     private final Lifecycle lifecycle;
     private final NodeId self;
@@ -63,6 +71,9 @@ public final class Inbox {
         this.self = settings.self();
         this.maxPendingBytes = settings.config().maxPendingBytes();
         this.maxBatchBytes = settings.config().maxBatchBytes();
+        long linger = settings.linger().toNanos();
+        this.proposalLinger = new Linger(raft, linger, this::wakeForRequests);
+        this.readLinger = new Linger(raft, linger / READ_LINGER_DIVISOR, this::wakeForRequests);
     }
 
     /** Sets the task that calls {@link #take}, and runs it on the raft loop: now, and whenever there are new inputs. */
@@ -94,14 +105,26 @@ public final class Inbox {
     }
 
     public void offer(Proposal proposal) {
-        proposalBytes.addAndGet(sizeOf(proposal));
+        long bytes = proposalBytes.addAndGet(sizeOf(proposal));
         synchronized (proposals) {
             if (proposals.isEmpty() && lifecycle.isObserved()) {
                 waitingSince = raft.nanoTime();
             }
             proposals.add(proposal);
         }
-        wake();
+        if (proposalLinger.arrived() || !proposalLinger.isDelaying() || bytes >= MAX_LINGERING_BYTES) {
+            wake();
+        }
+    }
+
+    /** Notes that so many proposals are about to be answered: the next batch may {@linkplain Linger wait} for more. */
+    public void answeringProposals(int count) {
+        proposalLinger.answering(count);
+    }
+
+    /** The same for reads that a quorum has confirmed. */
+    public void answeringReads(int count) {
+        readLinger.answering(count);
     }
 
     /**
@@ -121,13 +144,28 @@ public final class Inbox {
      */
     public void offer(Supplier<RequestId> batch, boolean mayUseLease) {
         (mayUseLease ? leaseReads : reads).add(batch);
-        wake();
+        if (mayUseLease || readLinger.arrived() || !readLinger.isDelaying()) {
+            wake();
+        }
+    }
+
+    /** Notes that a read has joined a batch that waits here for a quorum. */
+    public void readJoined() {
+        if (readLinger.arrived()) {
+            wake();
+        }
     }
 
     /** Tells the core that the log write {@code sequence} and all before it are durable. */
     public void persisted(long sequence) {
         persisted.accumulateAndGet(sequence, Math::max);
         wake();
+    }
+
+    private void wakeForRequests() {
+        if (hasProposals() || !reads.isEmpty()) {
+            wake();
+        }
     }
 
     private void wake() {
@@ -153,7 +191,9 @@ public final class Inbox {
                 messageBytes.addAndGet(-sizeOf(received.message()));
             }
         }
-        List<Proposal> proposed = takeProposals();
+        boolean proposalsLinger =
+                hasProposals() && proposalBytes.get() < MAX_LINGERING_BYTES && proposalLinger.delays();
+        List<Proposal> proposed = proposalsLinger ? List.of() : takeProposals();
         if (!proposed.isEmpty()) {
             if (lifecycle.isObserved()) {
                 long waited = raft.nanoTime() - waitingSince;
@@ -161,9 +201,13 @@ public final class Inbox {
             }
             taken.add(new Input.Propose(proposed));
         }
-        takeReads(reads, false, taken);
+        boolean readsLinger = !reads.isEmpty() && readLinger.delays();
+        if (!readsLinger) {
+            takeReads(reads, false, taken);
+        }
         takeReads(leaseReads, true, taken);
-        if (!inputs.isEmpty() || hasProposals() || !reads.isEmpty() || !leaseReads.isEmpty()) {
+        boolean hasDueRequests = (!proposalsLinger && hasProposals()) || (!readsLinger && !reads.isEmpty());
+        if (!inputs.isEmpty() || hasDueRequests || !leaseReads.isEmpty()) {
             wake();
         }
         return taken;

@@ -6,6 +6,7 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Suffrage;
+import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param random decides election timeouts and the first request number
  * @param isNonBlocking whether the state machine and the callbacks of clients never block, so that they may run on the
  *     raft loop
+ * @param linger how long a batch of proposals may wait for further ones
  * @param levels the levels that this node supports
  */
 public record NodeSettings(
@@ -32,6 +34,7 @@ public record NodeSettings(
         RaftConfig config,
         RandomGenerator random,
         boolean isNonBlocking,
+        Duration linger,
         Levels levels) {
     public NodeSettings {
         members = List.copyOf(members);
@@ -47,7 +50,7 @@ public record NodeSettings(
         }
     }
 
-    /** The settings of a node whose state machine may block. */
+    /** The settings of a node whose state machine may block, and that delays no requests. */
     public NodeSettings(
             GroupId group,
             NodeId self,
@@ -55,13 +58,13 @@ public record NodeSettings(
             @Nullable Suffrage joinAs,
             RaftConfig config,
             RandomGenerator random) {
-        this(group, self, members, joinAs, config, random, false, new Levels(Levels.NEWEST, 0));
+        this(group, self, members, joinAs, config, random, false, Duration.ZERO, new Levels(Levels.NEWEST, 0));
     }
 
     /** These settings, with no command, batch or piece of a snapshot above {@code bytes}. */
     public NodeSettings withPayloadsUpTo(int bytes) {
         return new NodeSettings(
-                group, self, members, joinAs, config.withPayloadsUpTo(bytes), random, isNonBlocking, levels);
+                group, self, members, joinAs, config.withPayloadsUpTo(bytes), random, isNonBlocking, linger, levels);
     }
 
     /** The id and address of this node. */

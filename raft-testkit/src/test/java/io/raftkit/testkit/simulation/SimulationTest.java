@@ -72,10 +72,11 @@ class SimulationTest {
         assertThat(asItWas.run().acknowledged()).isPositive();
     }
 
-    /** Regression test: this seed has revealed a bug with nodes that move while members are added. */
-    @Test
-    void bugFoundWithMovingNodesStaysFixed() {
-        assertThat(Simulation.of(96000762).run().acknowledged()).isPositive();
+    /** Regression test: in each of these seeds, the cluster or a request once made no progress. */
+    @ParameterizedTest
+    @ValueSource(longs = {96000762, 99001656, 99002332, 99004366, 101004072})
+    void livenessBugsFoundByTheseSeedsStayFixed(long seed) {
+        assertThat(Simulation.of(seed).run().acknowledged()).isPositive();
     }
 
     /** Regression test: a removed node of an old version asks to return after the cluster has begun to use sessions. */

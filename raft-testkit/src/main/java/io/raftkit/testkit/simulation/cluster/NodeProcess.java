@@ -16,6 +16,7 @@ import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
 import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Violation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,11 @@ import org.jspecify.annotations.Nullable;
 final class NodeProcess implements VirtualTime.Owner, NodeListener {
     /** In the leader's reason for refusing a node that lacks a feature in use. */
     private static final String OLD_VERSION = "start it with the version of the members";
+
+    /** Requests linger in one of this many seeds, and longer than by default: simulated clients are slow. */
+    private static final int SEEDS_PER_LINGER = 6;
+
+    private static final Duration LINGER = Duration.ofMillis(6);
 
     private final SimulatedNode node;
     private final SimulatedCluster cluster;
@@ -116,6 +122,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
                 .snapshotPolicy(SnapshotPolicy.of(cluster.settings().config())) // also if the state is on disk
                 .transport(cluster.network().transport(node.id(), this, view, cluster.observers()))
                 .loops(loops)
+                .linger(Math.floorMod(cluster.seed() + 1, SEEDS_PER_LINGER) == 0 ? LINGER : Duration.ZERO)
                 .random(random.split())
                 .listener(this)
                 .build()
