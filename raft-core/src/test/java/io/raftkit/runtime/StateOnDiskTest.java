@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.StateMachines;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -188,6 +194,57 @@ class StateOnDiskTest {
         propose("d");
         cluster.pass(UNTIL_COMMITTED);
         assertThat(cluster.leader().status().firstIndex()).isEqualTo(1);
+    }
+
+    @Test
+    void logThatIsLongerThanTheStateIsCompacted() {
+        Stream.of("n1", "n2", "n3").forEach(id -> disk(id).reportedSize = 10_000);
+        startAll();
+        cluster.pass(UNTIL_COMMITTED);
+        for (int i = 0; i < 30; i++) {
+            propose("a".repeat(1_000));
+        }
+        cluster.pass(UNTIL_COMMITTED);
+        NodeStatus status = cluster.leader().status();
+        assertThat(status.lastIndex() - status.firstIndex() + 1).isBetween(8L, 10L);
+    }
+
+    /** After a crash, the state would otherwise contain an entry that the log lacks. */
+    @Test
+    void aLeaderCommitsNoStateThatItsOwnLogDoesNotHoldDurably() {
+        SlowLog log = new SlowLog();
+        config = config.toBuilder().electionTimeout(Duration.ofSeconds(10)).build();
+        Text machine = new Text(disk("n1"));
+        cluster.start(
+                "n1",
+                builder -> builder.members("n1=memory:n1", "n2=memory:n2", "n3=memory:n3")
+                        .config(config)
+                        .log(log)
+                        .stateMachine(machine));
+        Stream.of("n2", "n3").forEach(id -> start(id, "n1", "n2", "n3"));
+        cluster.await(() -> cluster.node("n1").health().isReady());
+        cluster.get(cluster.leader().transferLeadership(NodeId.of("n1")));
+        cluster.pass(UNTIL_COMMITTED);
+
+        log.gate = new CompletableFuture<>();
+        propose("a");
+        cluster.pass(UNTIL_COMMITTED);
+        assertThat(machine.text).isEqualTo("a");
+        assertThat(disk("n1").text).isEmpty();
+
+        log.gate.complete(null);
+        cluster.pass(VirtualCluster.HEARTBEAT);
+        assertThat(disk("n1").text).isEqualTo("a");
+    }
+
+    /** A log in memory whose writes are durable when the gate is complete. */
+    private static final class SlowLog extends OverridableLog {
+        private CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+
+        @Override
+        public CompletionStage<Void> write(LogWrite write) {
+            return super.write(write).runAfterBoth(gate, () -> {});
+        }
     }
 
     @Test
@@ -378,6 +435,12 @@ class StateOnDiskTest {
 
         assertThat(disk("n3").text).isEmpty();
         assertThat(receiver.failure()).isEmpty();
+    }
+
+    @Test
+    void aStateOnDiskCannotShareALog() {
+        assertThatThrownBy(() -> StateMachines.of("heap", VirtualCluster.text()).and("disk", new Text(disk("n1"))))
+                .hasMessageContaining("keep all parts of the state in one store");
     }
 
     @Test
