@@ -50,7 +50,7 @@ public interface BlockingLog extends AutoCloseable {
 
     /**
      * Allows the log to delete the entries up to {@code upTo}, now, later, or never. It must keep the term of {@code
-     * upTo}.
+     * upTo}. Writes wait meanwhile, so leave long work to {@link #preallocate}.
      */
     void compact(LogId upTo) throws IOException;
 

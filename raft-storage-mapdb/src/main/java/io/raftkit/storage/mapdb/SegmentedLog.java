@@ -20,12 +20,15 @@ import io.raftkit.storage.mapdb.format.Seal;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the log to segments: {@link #sync} writes all changes since the previous sync as a single group to the active
  * segment. A new segment is begun when the group does not fit there.
  */
 final class SegmentedLog implements BlockingLog {
+    private static final long NONE = -1;
+
     private final StoreDirectory directory;
     private final Ownership ownership;
     private final SegmentFiles files;
@@ -43,6 +46,12 @@ final class SegmentedLog implements BlockingLog {
 
     /** Whether {@link #close} is to write an empty group, see {@link #mark}. */
     private boolean isMarkDue;
+
+    /** Segments without an entry after this index are still to be deleted, see {@link #compact}. */
+    private long obsoleteUpTo = NONE;
+
+    /** After a failed deletion, the next one could leave a gap. The next change of the log fails with this cause. */
+    private @Nullable Exception failedDeletion;
 
     /** Continues a log that {@link Recovery} has read. */
     SegmentedLog(
@@ -123,6 +132,19 @@ final class SegmentedLog implements BlockingLog {
      * @throws NoSpaceException if there is no space for a segment, or to overwrite the active one
      */
     private void makeRoom(HardState state, long entryBytes) throws IOException {
+        throwIfDeletionFailed();
+        try {
+            fit(state, entryBytes);
+        } catch (NoSpaceException e) {
+            if (obsoleteUpTo == NONE) {
+                throw e;
+            }
+            deleteAllObsolete();
+            fit(state, entryBytes);
+        }
+    }
+
+    private void fit(HardState state, long entryBytes) throws IOException {
         long length = GroupFormat.length(state, entryBytes);
         if (!files.canOverwrite(length, entryBytes > 0)) {
             throw new NoSpaceException("its file system needs free space even to overwrite files");
@@ -175,7 +197,8 @@ final class SegmentedLog implements BlockingLog {
         isMarkDue = true;
         segments.apply(group, offset);
         if (group.reset()) {
-            deleteUpTo(group.after().index());
+            obsoleteUpTo = group.after().index();
+            deleteAllObsolete();
         }
     }
 
@@ -191,22 +214,59 @@ final class SegmentedLog implements BlockingLog {
         return Math.toIntExact(at + GroupFormat.headerBytes(hardState));
     }
 
-    /** Deletes segments, but none with entries that the next group may replace. */
+    /**
+     * Deletes segments, but none with entries that the next group may replace. Deleting one can take as long as
+     * hundreds of syncs, so all but the first are left to {@link #preallocate}, with writes in between.
+     */
     @Override
     public void compact(LogId upTo) throws IOException {
+        throwIfDeletionFailed();
         if (!next.isReset()) {
-            deleteUpTo(Math.min(upTo.index(), next.after().index()));
+            obsoleteUpTo = Math.min(upTo.index(), next.after().index());
+            if (segments.hasLost()) {
+                deleteAllObsolete(); // a truncation could otherwise need the term of a hidden entry
+            } else {
+                deleteOneObsolete();
+            }
         }
     }
 
-    private void deleteUpTo(long index) throws IOException {
-        ownership.renew();
-        segments.deleteUpTo(index, directory);
+    private void deleteAllObsolete() throws IOException {
+        while (obsoleteUpTo != NONE) {
+            deleteOneObsolete();
+        }
     }
 
-    /** Prepares the next segment, a piece at a time, once the active one is half full. */
+    private void deleteOneObsolete() throws IOException {
+        try {
+            ownership.renew();
+            if (!segments.deleteOldest(obsoleteUpTo, directory)) {
+                obsoleteUpTo = NONE;
+            }
+        } catch (IOException | RuntimeException e) {
+            obsoleteUpTo = NONE;
+            failedDeletion = e;
+            throw e;
+        }
+    }
+
+    private void throwIfDeletionFailed() throws IOException {
+        if (failedDeletion != null) {
+            throw new IOException("a segment could not be deleted: " + failedDeletion, failedDeletion);
+        }
+    }
+
+    /**
+     * Deletes a compacted segment. If none is left, prepares the next segment, a piece at a time, once the active one
+     * is half full.
+     */
     @Override
     public boolean preallocate() throws IOException {
+        throwIfDeletionFailed();
+        if (obsoleteUpTo != NONE) {
+            deleteOneObsolete();
+            return true;
+        }
         boolean isHalfFull = encoder.tail() > active.header().size() / 2;
         if (!isHalfFull || !files.needsSpare()) {
             return false;

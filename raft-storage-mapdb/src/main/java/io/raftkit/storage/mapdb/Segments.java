@@ -104,16 +104,24 @@ final class Segments {
         return plan;
     }
 
-    /**
-     * Deletes the segments without an entry after {@code index}: oldest first, each durably before the next, so that a
-     * crash leaves no gap.
-     */
+    /** Deletes all segments without an entry after {@code index}. */
     void deleteUpTo(long index, StoreDirectory directory) throws IOException {
-        Optional<Segment> oldest = retireOldest(index);
-        while (oldest.isPresent()) {
-            directory.delete(oldest.get().path());
-            oldest = retireOldest(index);
+        boolean isDeleted = true;
+        while (isDeleted) {
+            isDeleted = deleteOldest(index, directory);
         }
+    }
+
+    /**
+     * Deletes the oldest segment if it has no entry after {@code index}, and returns whether it did. The deletion is
+     * durable before the next one, so that a crash leaves no gap.
+     */
+    boolean deleteOldest(long index, StoreDirectory directory) throws IOException {
+        Optional<Segment> oldest = retireOldest(index);
+        if (oldest.isPresent()) {
+            directory.delete(oldest.get().path());
+        }
+        return oldest.isPresent();
     }
 
     /** The newest segment that is still to be read, unless it is {@link #lost}. */
