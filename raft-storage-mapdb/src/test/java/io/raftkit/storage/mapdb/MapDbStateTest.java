@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -185,6 +186,65 @@ class MapDbStateTest {
                     .hasMessageMatching("the state is damaged: .* in /state/" + file + ", bytes \\d+ to \\d+.*");
             return true;
         }
+    }
+
+    /** It must not count as a torn write once pages are being replaced: they would belong to two commits. */
+    @Test
+    void damageToTheJournalIsNamedIfACrashHasMadeItNecessary() throws IOException {
+        int named = 0;
+        boolean hasCrashed = true;
+        for (long change = 0; hasCrashed; change++) {
+            Path own = files.directory("state" + change);
+            hasCrashed = crashesInSecondCommit(own, change);
+            files.flip(own.resolve("journal"), 1_000);
+
+            MapDbState opened;
+            try {
+                opened = MapDbState.open(own, CACHE_BYTES);
+            } catch (StorageException damage) {
+                assertThat(damage).hasMessageContaining("the last commit in " + own + "/journal, bytes 0 to");
+                named++;
+                continue;
+            }
+            try (MapDbState state = opened) {
+                String text = state.position().equals(Bytes.utf8("until 300")) ? "a" : "b";
+                assertThat(words(state).values()).hasSize(300).allMatch(value -> value.startsWith(text));
+            }
+        }
+        assertThat(named).isPositive();
+    }
+
+    private boolean crashesInSecondCommit(Path own, long changes) throws IOException {
+        try (MapDbState state = MapDbState.open(own)) {
+            fill(state, 0, 300, "a");
+            IntStream.range(0, 300).forEach(i -> words(state).put("word " + i, "b" + i));
+            files.powerOffAfter(changes);
+            state.commit(Bytes.utf8("second")).finish();
+        } catch (IOException | StorageException e) {
+            assertThat(files.isPoweredOff()).as("the power is off after %s", e).isTrue();
+        }
+        boolean hasCrashed = files.isPoweredOff();
+        files.crashKeepingEverything();
+        return hasCrashed;
+    }
+
+    @Test
+    void setsAreCommittedWithTheMaps() throws IOException {
+        try (MapDbState state = open()) {
+            sets(state).forEach(set -> set.add("committed"));
+            fill(state, 0, 10, "a");
+            sets(state).forEach(set -> set.add("lost"));
+        }
+        files.crashKeepingEverything();
+        try (MapDbState state = open()) {
+            assertThat(sets(state)).allSatisfy(set -> assertThat(set).containsExactly("committed"));
+        }
+    }
+
+    private static List<Set<String>> sets(MapDbState state) {
+        return List.of(
+                state.db().treeSet("sorted", Serializer.STRING).createOrOpen(),
+                state.db().hashSet("hashed", Serializer.STRING).createOrOpen());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.pages;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.spi.PrivateFiles;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -99,6 +100,12 @@ final class DataFile implements Closeable {
 
     long size() throws IOException {
         return writer.size();
+    }
+
+    /** The error for damage to {@code what}, which takes {@code length} bytes of this file. */
+    StorageException damaged(String what, long from, long length) {
+        return new StorageException("the state is damaged: " + what + " in " + path + ", bytes " + from + " to "
+                + (from + length - 1) + ". Give this server empty directories: its leader re-adds it");
     }
 
     private static void restore(boolean isInterrupted) {

@@ -26,7 +26,7 @@ public final class FrozenPages implements PageSource, Closeable {
 
     private static final int PAGES_PER_CHUNK = 1024;
 
-    /** Where the copies of consecutive pages are. Arrays, because a map would take 2 % of the state's size. */
+    /** The places of the copies of consecutive pages. Arrays, because a map would take 2 % of the state's size. */
     private static final class Chunk {
         /** Position in the temporary file, in pages from 1 on; 0 if the page was not replaced, -1 if it was zero. */
         final int[] places = new int[PAGES_PER_CHUNK];

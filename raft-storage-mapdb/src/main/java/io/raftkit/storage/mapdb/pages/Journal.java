@@ -26,7 +26,7 @@ record Journal(int blocksBefore, int blocksAfter, Collection<Page> pages) {
     private static final int ENTRY_BYTES = Long.BYTES + PageFile.PAGE_BYTES;
     private static final int BUFFER_BYTES = 1 << 17;
 
-    /** Reads the commit in {@code file}; null if there is none, or a crash has interrupted its writing. */
+    /** Reads the commit in {@code file}; null if there is none, or it is incomplete or damaged. */
     static @Nullable Journal read(DataFile file) throws IOException {
         long size = file.size();
         if (size < HEADER_BYTES) {

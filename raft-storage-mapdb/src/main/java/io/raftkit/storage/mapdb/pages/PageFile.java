@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   checksums   header │ checksums of pages 0 to 1022, checksum of this block │ 1023 to 2045, ... │
+ *   header      magic, number of blocks, 1 while pages are being replaced
  * </pre>
  */
 final class PageFile implements Closeable {
@@ -28,6 +29,8 @@ final class PageFile implements Closeable {
     private static final int PER_BLOCK = PAGE_BYTES / Integer.BYTES - 1;
     private static final int BLOCK_CHECKSUM_AT = PAGE_BYTES - Integer.BYTES;
     private static final long MAGIC = 0x524b_5041_4745_5331L; // RKPAGES1
+    private static final int BLOCK_COUNT_AT = 8;
+    private static final int REPLACING_AT = 12;
 
     private final DataFile pages;
     private final DataFile checksums;
@@ -82,14 +85,24 @@ final class PageFile implements Closeable {
     /** From the header; 0 if there was no commit yet. */
     private int blockCount() throws IOException {
         ByteBuffer header = block(0);
-        if (header.getLong(0) == MAGIC && isIntact(0, header)) {
-            return header.getInt(8);
+        if (isHeader(header)) {
+            return header.getInt(BLOCK_COUNT_AT);
         }
         ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
         if (header.equals(zeros) && block(1).equals(zeros)) {
             return 0;
         }
         throw damaged(checksums, 0, "the header");
+    }
+
+    private static boolean isHeader(ByteBuffer block) {
+        return block.getLong(0) == MAGIC && isIntact(0, block);
+    }
+
+    /** Whether a crash has interrupted the replacing of pages, so that they may belong to two commits. */
+    boolean isHalfReplaced() throws IOException {
+        ByteBuffer header = block(0);
+        return isHeader(header) && header.getInt(REPLACING_AT) != 0;
     }
 
     /** A block of the checksums; zeros after the end of the file. */
@@ -108,9 +121,7 @@ final class PageFile implements Closeable {
     }
 
     private static StorageException damaged(DataFile file, long index, String what) {
-        long at = index * PAGE_BYTES;
-        return new StorageException("the state is damaged: " + what + " in " + file.path + ", bytes " + at + " to "
-                + (at + PAGE_BYTES - 1) + ". Give this server empty directories: its leader re-adds it");
+        return file.damaged(what, index * PAGE_BYTES, PAGE_BYTES);
     }
 
     /** Includes the number, so that a page in the wrong place counts as damaged. */
@@ -158,7 +169,7 @@ final class PageFile implements Closeable {
         }
     }
 
-    /** What {@link #readForSnapshot} has found; null if nothing. */
+    /** The damage that {@link #readForSnapshot} has found; null if there is none. */
     @Nullable
     StorageException damage() {
         return damage;
@@ -205,7 +216,24 @@ final class PageFile implements Closeable {
         return (int) Math.max(blocks.length, (end + PER_BLOCK - 1) / PER_BLOCK);
     }
 
-    /** Replaces the old pages after {@link #reserve}. They need not be durable yet. */
+    /** Replaces the old pages after {@link #reserve}, durably. Until that is done, {@link #isHalfReplaced} is true. */
+    void replace(Collection<Page> changed) throws IOException {
+        writeHeader(true);
+        write(changed);
+        sync(changed);
+        writeHeader(false);
+    }
+
+    private void writeHeader(boolean isReplacing) throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(PAGE_BYTES)
+                .putLong(0, MAGIC)
+                .putInt(BLOCK_COUNT_AT, blocksOnDisk)
+                .putInt(REPLACING_AT, isReplacing ? 1 : 0);
+        writeBlock(0, header);
+        checksums.sync();
+    }
+
+    /** Writes pages over the old ones after {@link #reserve}. They need not be durable yet. */
     void write(Collection<Page> changed) throws IOException {
         int count = blocksWith(changed);
         int[][] grown = Arrays.copyOf(blocks, count);
@@ -228,7 +256,7 @@ final class PageFile implements Closeable {
     }
 
     /** Writes the checksums of {@code changed} pages, and makes all that was written durable. */
-    void sync(Collection<Page> changed) throws IOException {
+    private void sync(Collection<Page> changed) throws IOException {
         BitSet touched = new BitSet();
         touched.set(blocksOnDisk, blocks.length);
         changed.forEach(page -> touched.set((int) (page.number / PER_BLOCK)));
@@ -237,7 +265,6 @@ final class PageFile implements Closeable {
             block.asIntBuffer().put(blocks[index]);
             writeBlock(index + 1, block);
         }
-        writeBlock(0, ByteBuffer.allocate(PAGE_BYTES).putLong(0, MAGIC).putInt(8, blocks.length));
         pages.sync();
         checksums.sync();
         blocksOnDisk = blocks.length;

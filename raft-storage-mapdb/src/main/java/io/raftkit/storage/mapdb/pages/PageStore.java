@@ -100,7 +100,7 @@ public final class PageStore implements PageSource, Closeable {
      * @param cacheBytes the size of pages to keep on the heap
      * @param commitBytes the size of changed pages at which a commit is due. If twice as much changes while a commit is
      *     written, further changes wait for it
-     * @throws StorageException if the directory is in use, or the checksums are damaged
+     * @throws StorageException if the directory is in use, or the checksums or a needed journal are damaged
      */
     public static PageStore open(Path directory, long cacheBytes, long commitBytes) throws IOException {
         PrivateFiles.createDirectories(directory);
@@ -124,6 +124,9 @@ public final class PageStore implements PageSource, Closeable {
         FrozenPages.deleteRemains(directory);
         sync(directory);
         Journal last = Journal.read(journal);
+        if (last == null && file.isHalfReplaced()) { // so the journal was complete, and is not a torn write
+            throw journal.damaged("the last commit", 0, Math.max(1, journal.size()));
+        }
         file.load(last);
         if (last != null) {
             last.write(journal); // a killed process may not have synced it
@@ -385,8 +388,7 @@ public final class PageStore implements PageSource, Closeable {
     }
 
     private void replace(Collection<Page> pages) throws IOException {
-        file.write(pages);
-        file.sync(pages);
+        file.replace(pages);
         Journal.clear(journal);
     }
 
