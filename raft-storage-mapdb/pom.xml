@@ -10,7 +10,7 @@
   </parent>
   <artifactId>raft-storage-mapdb</artifactId>
   <name>RaftKit: raft-storage-mapdb</name>
-  <description>The durable log on MapDB volumes.</description>
+  <description>The durable log on MapDB volumes, and crash-safe MapDB collections for state machines.</description>
 
   <properties>
     <raftkit.module>io.raftkit.storage.mapdb</raftkit.module>

@@ -20,6 +20,7 @@ import org.mapdb.CC;
 import org.mapdb.DB;
 import org.mapdb.HTreeMap;
 import org.mapdb.Serializer;
+import org.mapdb.Store;
 import org.mapdb.StoreDirect;
 import org.mapdb.serializer.GroupSerializer;
 import org.mapdb.volume.Volume;
@@ -47,13 +48,18 @@ public final class MapDbState implements AutoCloseable {
     private static final int MAGIC = 0x524b_5331; // RKS1
     private static final int CONCURRENCY_SHIFT = 3;
 
+    /** The cache keeps one decoded node of a sorted map for so many of its bytes. */
+    private static final long CACHE_BYTES_PER_NODE = 16 << 10;
+
     private final PageStore pages;
+    private final int cachedNodes;
     private DB db;
     private Atomic.Var<byte[]> position;
 
-    private MapDbState(PageStore pages) {
+    private MapDbState(PageStore pages, long cacheBytes) {
         this.pages = pages;
-        this.db = open(new PagedVolume(pages), !pages.isEmpty());
+        this.cachedNodes = Math.toIntExact(cacheBytes / CACHE_BYTES_PER_NODE);
+        this.db = openForChanges(!pages.isEmpty());
         this.position = db.atomicVar(POSITION, Serializer.BYTE_ARRAY).createOrOpen();
     }
 
@@ -74,23 +80,31 @@ public final class MapDbState implements AutoCloseable {
             throw new IllegalArgumentException("cacheBytes is " + cacheBytes + " but must be at least 256 KiB");
         }
         try {
-            return open(PageStore.open(directory, cacheBytes, cacheBytes / 2));
+            return open(PageStore.open(directory, cacheBytes, cacheBytes / 2), cacheBytes);
         } catch (IOException e) {
             throw new StorageException("the state in " + directory + " cannot be opened: " + e.getMessage(), e);
         }
     }
 
-    private static MapDbState open(PageStore pages) throws IOException {
+    private static MapDbState open(PageStore pages, long cacheBytes) throws IOException {
         try {
-            return new MapDbState(pages);
+            return new MapDbState(pages, cacheBytes);
         } catch (RuntimeException e) {
             pages.close();
             throw e;
         }
     }
 
-    private static DB open(Volume volume, boolean exists) {
-        StoreDirect store = StoreDirect.Companion.make(
+    private DB openForChanges(boolean exists) {
+        return open(new NodeCache(store(new PagedVolume(pages), exists), cachedNodes), exists);
+    }
+
+    private static DB open(Store store, boolean exists) {
+        return new DB(store, exists, true, MapDbState.class.getClassLoader(), 0);
+    }
+
+    private static StoreDirect store(Volume volume, boolean exists) {
+        return StoreDirect.Companion.make(
                 null,
                 VolumeFactory.wrap(volume, exists),
                 0,
@@ -104,12 +118,11 @@ public final class MapDbState implements AutoCloseable {
                 false,
                 false,
                 false);
-        return new DB(store, exists, true, MapDbState.class.getClassLoader(), 0);
     }
 
     /** The sorted map with this name, which is created if necessary. */
     public <K, V> BTreeMap<K, V> map(String name, GroupSerializer<K> keys, GroupSerializer<V> values) {
-        return db.treeMap(name, keys, values).createOrOpen();
+        return db.treeMap(name, keys, StringValues.insteadOf(values)).createOrOpen();
     }
 
     /**
@@ -122,7 +135,11 @@ public final class MapDbState implements AutoCloseable {
 
     /**
      * All other collections, and their settings. Always pass serializers: those that MapDB chooses do not work on
-     * current versions of Java. Do not commit or close the result.
+     * current versions of Java. Do not commit or close the result. Do not let entries expire: times and sizes differ
+     * between servers, and {@code expireStoreSize} fails.
+     *
+     * <p>A sorted map with string values that you open here can crash the JIT compiler of JDK 21 and 25, if another map
+     * has byte arrays as values. Use {@link #map}, or the JVM option in docs/STATE_ON_DISK.md.
      */
     public DB db() {
         return db;
@@ -204,7 +221,7 @@ public final class MapDbState implements AutoCloseable {
     }
 
     private void reopen(boolean exists) {
-        db = open(new PagedVolume(pages), exists);
+        db = openForChanges(exists);
         position = db.atomicVar(POSITION, Serializer.BYTE_ARRAY).createOrOpen();
     }
 
@@ -222,7 +239,7 @@ public final class MapDbState implements AutoCloseable {
             }
         };
         try {
-            return open(volume, true);
+            return open(store(volume, true), true);
         } catch (RuntimeException e) {
             volume.close();
             throw e;
