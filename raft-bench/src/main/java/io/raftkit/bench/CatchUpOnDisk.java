@@ -97,7 +97,7 @@ public final class CatchUpOnDisk {
     private void measure(long seconds) {
         due = System.nanoTime();
         writeFor("warm-up", seconds);
-        Histogram without = writeFor("before", seconds);
+        Histogram before = writeFor("before", seconds);
         long term = cluster.leader().status().term();
         RaftNode joiner = cluster.join();
         due = System.nanoTime(); // this thread has started the node meanwhile
@@ -105,13 +105,16 @@ public final class CatchUpOnDisk {
         during.add(writeUntil("snapshot is sent", () -> joiner.status().snapshotIndex() > 0));
         during.add(writeUntil("snapshot is restored", () -> joiner.status().lastApplied() > 0));
         during.add(writeUntil("log is applied", () -> lag(joiner) <= rate / 10));
-        writeFor("after, with four nodes", seconds);
+        Histogram after = writeFor("after, with four nodes", seconds);
         System.out.printf(
                 Locale.ROOT,
-                "p99 %.1f ms meanwhile, %.1f ms before: %.2f times. %d elections, %d MiB sent, %d MiB of heap%n",
+                "p99 %.1f ms meanwhile, %.1f ms before, %.1f ms after: %.2f times the lower one%n"
+                        + "%d failed writes, %d elections, %d MiB sent, %d MiB of heap%n",
                 millis(during, 99),
-                millis(without, 99),
-                millis(during, 99) / millis(without, 99),
+                millis(before, 99),
+                millis(after, 99),
+                millis(during, 99) / Math.min(millis(before, 99), millis(after, 99)),
+                failures.get(),
                 cluster.leader().status().term() - term,
                 cluster.sentBytes() >> 20,
                 Heap.liveBytes() >> 20);
@@ -137,16 +140,14 @@ public final class CatchUpOnDisk {
             all.add(latencies.getIntervalHistogram());
             System.out.printf(
                     Locale.ROOT,
-                    "%-24s %4d s: p50 %6.1f ms, p99 %6.1f ms, longest %6.0f ms, %d MiB received%n",
+                    "%-24s %4d s: p50 %6.1f ms, p99 %6.1f ms, longest %6.0f ms, %d failed, %d MiB received%n",
                     phase,
                     TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun),
                     millis(all, 50),
                     millis(all, 99),
                     millis(all, 100),
+                    failures.get(),
                     cluster.receivedBytes() >> 20);
-            if (failures.get() > 0) {
-                throw new IllegalStateException(failures + " writes have failed: try a lower rate");
-            }
         } while (!isDone.getAsBoolean());
         return all;
     }
@@ -162,7 +163,9 @@ public final class CatchUpOnDisk {
                         keys.nextLong(keys.nextInt(WRITES_PER_COLD) == 0 ? pairs : HOT_PAIRS), VALUE_BYTES))
                 .whenComplete((result, failure) -> {
                     latencies.recordValue(System.nanoTime() - start);
-                    failures.addAndGet(failure == null ? 0 : 1);
+                    if (failure != null && failures.getAndIncrement() == 0) {
+                        System.out.println("the first write has failed: " + failure);
+                    }
                 });
     }
 
