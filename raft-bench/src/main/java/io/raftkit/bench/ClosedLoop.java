@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class ClosedLoop {
     private static final long TIMEOUT_SECONDS = 30;
 
-    /** What to do when operations have failed. */
+    /** The reaction to failed operations. */
     @FunctionalInterface
     interface Recovery {
         /** Waits until operations can succeed again, or throws. Called by the client thread. */

@@ -47,7 +47,7 @@ final class NettyLink implements Link {
     private final Channel sender;
     private volatile Task task = new Task(0, false);
 
-    /** What the receiver does with each message. */
+    /** The receiver's work for each message. */
     enum Arrival {
         /** Discards it. */
         DROPPED {

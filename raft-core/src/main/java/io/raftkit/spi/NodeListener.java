@@ -33,7 +33,7 @@ public interface NodeListener {
 
     /**
      * The node's disk is empty, but the node is a member of its cluster: its data was lost. It neither votes nor
-     * acknowledges entries until you re-add it as a learner.
+     * acknowledges entries until it is re-added as a learner, by the leader or by you.
      */
     default void identityLost() {}
 

@@ -3,7 +3,7 @@ package io.raftkit.bench.compare;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** What a client of a key-value server sends and receives on one connection, with one request at a time. */
+/** The requests and responses of a key-value server on one connection, with one request at a time. */
 interface ClientProtocol {
     /** Writes what a client sends before its first request. */
     default void greet(ByteBuffer target) {}

@@ -22,7 +22,7 @@ import org.HdrHistogram.Histogram;
  * the response to the last.
  */
 final class ConnectionLoad {
-    /** What the clients do. */
+    /** The kind of the clients' requests. */
     enum Kind {
         PUT,
         GET

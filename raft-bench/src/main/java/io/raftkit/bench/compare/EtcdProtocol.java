@@ -30,7 +30,7 @@ final class EtcdProtocol implements ClientProtocol {
     private static final int FRAME_HEADER_BYTES = 9;
     private static final int MESSAGE_HEADER_BYTES = 5;
 
-    /** What the server may send before the client allows more. */
+    /** The flow-control window: the bytes that the server may send before the client allows more. */
     private static final int WINDOW_BYTES = 1 << 30;
 
     private static final byte[] PUT = headers("Put");

@@ -1,7 +1,7 @@
 package io.raftkit.bench.compare;
 
 /**
- * What is measured. The record's components are fields of {@code results.json}.
+ * The parameters of one measurement. The record's components are fields of {@code results.json}.
  *
  * @param contender name of the library
  * @param workload {@code write}, {@code linearizable}, {@code lease}, {@code local}, {@code mixed} or {@code idle}

@@ -36,7 +36,7 @@ public final class CoordinationComparison {
 
     private CoordinationComparison() {}
 
-    /** What a thread repeats. */
+    /** The operation that a thread repeats. */
     private interface Step {
         void run() throws Exception;
     }
