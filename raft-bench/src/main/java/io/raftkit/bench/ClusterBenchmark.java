@@ -1,14 +1,8 @@
 package io.raftkit.bench;
 
 import io.raftkit.RaftNode;
-import io.raftkit.error.NotLeaderException;
-import io.raftkit.error.OutcomeUnknownException;
-import io.raftkit.error.ProposalLostException;
-import io.raftkit.error.ReadTimeoutException;
 import io.raftkit.transport.netty.NettyOptions;
 import java.io.IOException;
-import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -42,15 +36,6 @@ import org.openjdk.jmh.annotations.Warmup;
 @Warmup(iterations = 5, time = 2)
 @Measurement(iterations = 5, time = 2)
 public class ClusterBenchmark {
-    private static final long TIMEOUT_SECONDS = 30;
-
-    /** Operations fail with these when their leader is deposed. */
-    private static final Set<Class<?>> LEADER_CHANGED = Set.of(
-            NotLeaderException.class,
-            OutcomeUnknownException.class,
-            ProposalLostException.class,
-            ReadTimeoutException.class);
-
     /** Log store and transport of the nodes: {@code memory}, {@code netty-mapdb} or {@code netty-tls-mapdb}. */
     @Param("netty-mapdb")
     public String ports = "";
@@ -92,12 +77,11 @@ public class ClusterBenchmark {
         try {
             LocalCluster started = cluster();
             cluster = started;
-            RaftNode leader = started.leader();
-            leader.propose(Samples.command(value)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            started.ask(leader -> leader.propose(Samples.command(value)));
             if (operation.equals("lease")) {
-                started.grantLease(leader);
+                started.grantLease();
             }
-            sendTo(leader);
+            sendTo(started.currentLeader());
             loop = new ClosedLoop(() -> started(operations).get(), outstanding, this::awaitNextLeader);
         } catch (Exception e) {
             stop();
@@ -137,9 +121,7 @@ public class ClusterBenchmark {
 
     /** Sends further operations to the next leader, unless an earlier failure has already shown that there is one. */
     private void awaitNextLeader(Throwable failure) throws InterruptedException {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (!LEADER_CHANGED.contains(cause.getClass())) {
+        if (!LocalCluster.isLeaderChange(failure)) {
             ClosedLoop.fail(failure);
         }
         long before = term;

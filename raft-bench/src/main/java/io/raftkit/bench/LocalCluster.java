@@ -2,6 +2,10 @@ package io.raftkit.bench;
 
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.ProposalLostException;
+import io.raftkit.error.ReadTimeoutException;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.memory.MemorySnapshotStore;
@@ -23,10 +27,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** A cluster of RaftKit nodes in this process. */
@@ -37,7 +44,8 @@ final class LocalCluster implements AutoCloseable {
 
     /**
      * A single node becomes leader after its election timeout, so a short one keeps {@link RestartBenchmark} from
-     * measuring mostly that. Without snapshots, a restart applies the whole log.
+     * measuring mostly that. The node then steps down whenever its disk stalls for 90 ms, see {@link #ask}. Without
+     * snapshots, a restart applies the whole log.
      */
     private static final RaftConfig SINGLE_NODE = RaftConfig.builder()
             .electionTimeout(Duration.ofMillis(30))
@@ -46,7 +54,15 @@ final class LocalCluster implements AutoCloseable {
             .snapshotLogBytes(Long.MAX_VALUE)
             .build();
 
+    /** Operations fail with these when their leader is deposed. */
+    private static final Set<Class<?>> LEADER_CHANGED = Set.of(
+            NotLeaderException.class,
+            OutcomeUnknownException.class,
+            ProposalLostException.class,
+            ReadTimeoutException.class);
+
     private static final long ELECTION_SECONDS = 30;
+    private static final long REQUEST_SECONDS = 60;
     private static final long POLL_MILLIS = 10;
     private static final int LEASE_MILLIS = 500;
 
@@ -180,11 +196,41 @@ final class LocalCluster implements AutoCloseable {
         throw new IllegalStateException("no node leads after " + ELECTION_SECONDS + " s");
     }
 
+    /** Whether an operation failed because its leader was deposed. */
+    static boolean isLeaderChange(Throwable failure) {
+        boolean isWrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
+        Throwable cause = isWrapped && failure.getCause() != null ? failure.getCause() : failure;
+        return LEADER_CHANGED.contains(cause.getClass());
+    }
+
+    /**
+     * Sends a request to the leader and waits for the answer. If the leader is deposed, sends it again to the next one,
+     * so a command may be applied twice.
+     */
+    <T> T ask(Function<RaftNode, CompletableFuture<T>> request)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(REQUEST_SECONDS);
+        RaftNode leader = leader();
+        while (true) {
+            try {
+                return request.apply(leader).get(REQUEST_SECONDS, TimeUnit.SECONDS);
+            } catch (ExecutionException e) {
+                if (!isLeaderChange(e) || System.nanoTime() - end > 0) {
+                    throw e;
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS); // during a transfer, the leader refuses commands
+                leader = currentLeader();
+            }
+        }
+    }
+
     /** Sets a lease of {@link #LEASE_MILLIS} (diss. 6.4.1), with which the leader answers reads without messages. */
-    void grantLease(RaftNode leader) throws InterruptedException, ExecutionException, TimeoutException {
-        NodeStatus status = leader.status();
-        leader.changeMembership(status.configuration().withLeaseMillis(LEASE_MILLIS), status.configurationIndex())
-                .get(ELECTION_SECONDS, TimeUnit.SECONDS);
+    void grantLease() throws InterruptedException, ExecutionException, TimeoutException {
+        ask(leader -> {
+            NodeStatus status = leader.status();
+            return leader.changeMembership(
+                    status.configuration().withLeaseMillis(LEASE_MILLIS), status.configurationIndex());
+        });
     }
 
     @Override

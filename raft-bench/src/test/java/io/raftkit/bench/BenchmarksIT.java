@@ -124,6 +124,22 @@ class BenchmarksIT {
     }
 
     @Test
+    void restartBenchmarkWritesTheMissingCommandsThroughTheNextLeader() throws Exception {
+        try (LocalCluster cluster = LocalCluster.inMemory(3)) {
+            RaftNode first = cluster.leader();
+            cluster.ask(leader -> leader.propose(Samples.command()));
+            while (first.status().isLeader()) {
+                first.transferLeadership().exceptionally(failure -> null).get(1, TimeUnit.MINUTES);
+            }
+
+            RestartBenchmark.fill(cluster, 2_500);
+
+            Bytes count = cluster.ask(leader -> leader.query(Bytes.EMPTY));
+            assertThat(count.asByteBuffer().getLong()).isEqualTo(2_500);
+        }
+    }
+
+    @Test
     void threeCoresCommitEveryBatch() {
         CoreCluster cores = CoreCluster.elected(1);
         long before = cores.commitIndex();
