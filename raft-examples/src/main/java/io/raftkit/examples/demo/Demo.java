@@ -41,6 +41,11 @@ final class Demo {
         }
     }
 
+    /** Returns a value once the awaited state is reached. */
+    private interface Condition<T> {
+        Optional<T> check() throws InterruptedException;
+    }
+
     Demo(Terminal terminal, DemoCluster cluster) {
         this.terminal = terminal;
         this.cluster = cluster;
@@ -94,9 +99,8 @@ final class Demo {
         double rate = PAIRS / taken;
         terminal.passed(
                 String.format(Locale.ROOT, "%s commits in %s: %,.0f per second", count(PAIRS), seconds(taken), rate));
-        awaitApplied(leader.status().commitIndex());
         for (RaftNode node : cluster.running()) {
-            requirePairs(node, PAIRS);
+            awaitPairs(node, PAIRS);
             terminal.event(node.id() + "  " + count(PAIRS) + " pairs, the last is " + sample(node));
         }
         terminal.passed("all three nodes hold them");
@@ -128,6 +132,7 @@ final class Demo {
                 () -> node.status().lastApplied() >= goal ? Optional.of(node) : Optional.empty(),
                 STEP_LIMIT,
                 () -> old + " did not catch up: it has applied " + node.status().lastApplied() + " entries of " + goal);
+        awaitPairs(node, PAIRS + MORE_PAIRS);
         double taken = terminal.seconds() - before;
         terminal.passed(old + " restarted with " + count(found) + " entries and caught up to entry " + count(goal)
                 + " in " + seconds(taken));
@@ -139,9 +144,9 @@ final class Demo {
         awaitApplied(awaitLeader().status().commitIndex());
         List<Bytes> digests = new ArrayList<>();
         for (RaftNode node : cluster.running()) {
+            awaitPairs(node, PAIRS + MORE_PAIRS);
             Bytes digest = await(node.query(Queries.digest(), Consistency.LOCAL), "the digest of " + node.id());
             digests.add(digest);
-            requirePairs(node, PAIRS + MORE_PAIRS);
             String hex = HexFormat.of().formatHex(digest.toByteArray()).substring(0, DIGEST_DIGITS);
             terminal.event(node.id() + "  " + count(PAIRS + MORE_PAIRS) + " pairs at entry "
                     + count(node.status().lastApplied()) + ", sha-256 " + hex + "...");
@@ -164,11 +169,19 @@ final class Demo {
         }
     }
 
-    private void requirePairs(RaftNode node, long expected) throws InterruptedException {
-        long actual = Queries.size(await(node.query(Queries.size(), Consistency.LOCAL), "the size of " + node.id()));
+    /** Waits for the pairs, because even the leader's commit index can be stale after an election. */
+    private void awaitPairs(RaftNode node, long expected) throws InterruptedException {
+        long actual = await(
+                () -> Optional.of(pairs(node)).filter(count -> count >= expected),
+                STEP_LIMIT,
+                () -> node.id() + " did not get " + expected + " pairs within " + STEP_LIMIT.toSeconds() + " s");
         if (actual != expected) {
             throw new Failure(node.id() + " holds " + actual + " pairs instead of " + expected);
         }
+    }
+
+    private static long pairs(RaftNode node) throws InterruptedException {
+        return Queries.size(await(node.query(Queries.size(), Consistency.LOCAL), "the size of " + node.id()));
     }
 
     private String sample(RaftNode node) throws InterruptedException {
@@ -200,11 +213,11 @@ final class Demo {
                 () -> "entry " + index + " was not applied on all nodes within " + STEP_LIMIT.toSeconds() + " s");
     }
 
-    private <T> T await(Supplier<Optional<T>> condition, Duration limit, Supplier<String> otherwise)
+    private <T> T await(Condition<T> condition, Duration limit, Supplier<String> otherwise)
             throws InterruptedException {
         long start = System.nanoTime();
         while (true) {
-            Optional<T> reached = condition.get();
+            Optional<T> reached = condition.check();
             if (reached.isPresent()) {
                 return reached.get();
             }
