@@ -75,6 +75,7 @@ class GracefulStopIT {
             leader.ifPresent(RaftNode::close);
             Applied applied = write(others.get(0));
             List<NodeStatus> after = others.stream().map(RaftNode::status).toList();
+            List<NodeStatus> changes = List.copyOf(roles); // a later pause may cause more
 
             if (pauses.longest().compareTo(HARMLESS_PAUSE) > 0) {
                 return false;
@@ -88,7 +89,7 @@ class GracefulStopIT {
                             .isInstanceOfSatisfying(
                                     RaftException.class,
                                     refusal -> assertThat(refusal.retry()).isEqualTo(RaftException.Retry.SAFE)));
-            assertThat(roles)
+            assertThat(changes)
                     .as("roles after the leader was closed")
                     .noneMatch(status -> status.role() == ServerRole.PRE_CANDIDATE);
             return true;

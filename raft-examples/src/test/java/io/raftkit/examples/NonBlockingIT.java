@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
+import io.raftkit.Session;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
@@ -85,9 +86,10 @@ class NonBlockingIT {
                 "a leader",
                 () -> nodes.stream().filter(node -> node.status().isLeader()).findFirst());
 
+        Session session = Session.open(leader).get(); // applies each command once, even if the leader changes
         List<CompletableFuture<Bytes>> answers = new ArrayList<>();
         for (int i = 0; i < COMMANDS; i++) {
-            answers.add(leader.propose(Bytes.utf8("add")));
+            answers.add(session.propose(Bytes.utf8("add")));
         }
         for (CompletableFuture<Bytes> answer : answers) {
             answer.get();

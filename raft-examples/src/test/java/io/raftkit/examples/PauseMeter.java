@@ -12,6 +12,7 @@ final class PauseMeter implements AutoCloseable {
 
     private final Thread thread = new Thread(this::run, "pause meter");
     private volatile long longestNanos;
+    private volatile long lastTick = System.nanoTime();
     private volatile boolean closed;
 
     private PauseMeter() {}
@@ -23,13 +24,13 @@ final class PauseMeter implements AutoCloseable {
         return meter;
     }
 
-    /** The longest pause since the start. */
+    /** The longest pause since the start, including one that the meter's thread has not noticed yet. */
     Duration longest() {
-        return Duration.ofNanos(longestNanos);
+        long tick = lastTick; // first, because the thread records a pause before its next tick
+        return Duration.ofNanos(Math.max(longestNanos, System.nanoTime() - tick));
     }
 
     private void run() {
-        long last = System.nanoTime();
         while (!closed) {
             try {
                 TimeUnit.MILLISECONDS.sleep(TICK_MILLIS);
@@ -37,8 +38,8 @@ final class PauseMeter implements AutoCloseable {
                 return;
             }
             long now = System.nanoTime();
-            longestNanos = Math.max(longestNanos, now - last);
-            last = now;
+            longestNanos = Math.max(longestNanos, now - lastTick);
+            lastTick = now;
         }
     }
 

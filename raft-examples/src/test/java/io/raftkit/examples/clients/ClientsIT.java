@@ -104,15 +104,19 @@ class ClientsIT {
         return RaftClient.connect(ClientOptions.DEFAULTS.requestTimeout(PATIENCE), to);
     }
 
+    private static Session open(RaftClient client) {
+        return Eventually.succeeds("a session", () -> Session.open(client));
+    }
+
     @Test
     void everyOutcomeIsKnownWhileServersAreKilledAndStopped() throws Exception {
+        awaitAll();
         CompletableFuture<Long> watching = CompletableFuture.supplyAsync(this::countEvents, threads);
         CompletableFuture<?> clients = CompletableFuture.allOf(IntStream.range(0, CLIENTS)
                 .mapToObj(client -> CompletableFuture.runAsync(() -> runClient(client), threads))
                 .toArray(CompletableFuture<?>[]::new));
 
         SplittableRandom random = new SplittableRandom(Long.getLong("raftkit.seed", 1));
-        awaitAll();
         long end = System.nanoTime() + TIME.toNanos();
         int ended = 0;
         while (System.nanoTime() < end && !clients.isDone()) {
@@ -127,10 +131,7 @@ class ClientsIT {
         clients.get(5, TimeUnit.MINUTES);
         last = written.get() + 1;
         try (RaftClient client = connect(servers)) {
-            Session.open(client)
-                    .join()
-                    .propose(Commands.set("end", Bytes.EMPTY))
-                    .join();
+            open(client).propose(Commands.set("end", Bytes.EMPTY)).join();
         }
 
         History history = recorder.history();
@@ -200,7 +201,7 @@ class ClientsIT {
     private void runClient(int number) {
         SplittableRandom random = new SplittableRandom(number);
         try (RaftClient client = connect(servers)) {
-            Session session = Session.open(client).join();
+            Session session = open(client);
             for (int i = 0; !isOver; i++) {
                 String key = "k" + random.nextInt(KEYS);
                 if (random.nextBoolean()) {

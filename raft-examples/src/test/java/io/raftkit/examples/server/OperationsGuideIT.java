@@ -72,7 +72,7 @@ class OperationsGuideIT {
 
     /**
      * Ends at the first command that fails, and stops the servers at the end. {@code java} runs the classes of this
-     * build.
+     * build. {@code raftkit} repeats a command that was refused for lack of a leader or a majority.
      */
     private String prologue() {
         return """
@@ -83,7 +83,13 @@ class OperationsGuideIT {
             mkdir raft-examples
             cat > raft-examples/raftkit <<'END'
             #!/bin/bash
-            exec %5$s "$@"
+            [ "$1" != server ] || exec %5$s "$@"
+            until output=$(%5$s "$@" 2>&1); do
+              echo "$output"
+              [[ $output =~ 'nothing was changed, try again'|'is reachable: nothing was changed' ]] || exit 1
+              sleep 1
+            done
+            echo "$output"
             END
             chmod +x raft-examples/raftkit
             java() {
