@@ -2,7 +2,7 @@ package io.raftkit;
 
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
-import io.raftkit.runtime.session.SessionRequest;
+import io.raftkit.session.SessionRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

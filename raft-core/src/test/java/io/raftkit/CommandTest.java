@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.model.Bytes;
-import io.raftkit.runtime.session.SessionRequest.Apply;
-import io.raftkit.runtime.session.SessionRequest.Skip;
+import io.raftkit.session.SessionRequest.Apply;
+import io.raftkit.session.SessionRequest.Skip;
 import org.junit.jupiter.api.Test;
 
 /** What the handle of an undecided command contains. */

@@ -16,7 +16,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.Levels;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.runtime.VirtualCluster;
-import io.raftkit.runtime.session.SessionRequest;
+import io.raftkit.session.SessionRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -27,7 +27,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Published;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.session.SessionRequest;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.transport.netty.pipeline.ConnectionErrorHandler;
 import io.raftkit.transport.netty.pipeline.FrameDecoder;
 import io.raftkit.transport.netty.pipeline.FrameWriter;

@@ -22,7 +22,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
-import io.raftkit.runtime.session.SessionRequest;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.transport.netty.TlsOptions;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

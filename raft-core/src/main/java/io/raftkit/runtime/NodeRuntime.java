@@ -23,7 +23,7 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
-import io.raftkit.runtime.session.SessionRequest;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;

@@ -24,7 +24,7 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.runtime.session.SessionRequest;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.time.Duration;

@@ -101,21 +101,22 @@ class ArchitectureTest {
     private static final Layer ERROR = layer("error..", MODEL);
     private static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
     private static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
-    private static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI);
-    private static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
+    private static final Layer SESSION = layer("session..", MODEL, ERROR, SPI);
+    private static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION);
+    private static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME);
     private static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API);
     private static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     private static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     private static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
     private static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC);
-    private static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, RUNTIME, API, CODEC, NETTY);
+    private static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, SESSION, API, CODEC, NETTY);
     private static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI);
     private static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI);
     private static final Layer COORDINATION =
             layer("coordination..", MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);
     private static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
     private static final Layer TESTKIT =
-            layer("testkit..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME, API, RECOVERY, MEMORY, CODEC);
+            layer("testkit..", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME, API, RECOVERY, MEMORY, CODEC);
     private static final Layer EXAMPLES = layer(
             "examples..",
             MODEL,
@@ -169,6 +170,7 @@ class ArchitectureTest {
                 ERROR,
                 CONSENSUS,
                 SPI,
+                SESSION,
                 RUNTIME,
                 API,
                 TYPED,

@@ -9,6 +9,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;

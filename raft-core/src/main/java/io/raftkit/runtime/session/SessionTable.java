@@ -1,8 +1,10 @@
 package io.raftkit.runtime.session;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.runtime.session.SessionRequest.Silent;
-import io.raftkit.runtime.session.SessionResponse.Status;
+import io.raftkit.session.SessionRequest;
+import io.raftkit.session.SessionRequest.Silent;
+import io.raftkit.session.SessionResponse;
+import io.raftkit.session.SessionResponse.Status;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

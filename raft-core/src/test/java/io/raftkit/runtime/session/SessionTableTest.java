@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.runtime.session.SessionResponse.Status;
+import io.raftkit.session.SessionRequest;
+import io.raftkit.session.SessionResponse;
+import io.raftkit.session.SessionResponse.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

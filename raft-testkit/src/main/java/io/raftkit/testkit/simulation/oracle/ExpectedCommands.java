@@ -2,8 +2,8 @@ package io.raftkit.testkit.simulation.oracle;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogEntry;
-import io.raftkit.runtime.session.SessionRequest;
-import io.raftkit.runtime.session.SessionRequest.Silent;
+import io.raftkit.session.SessionRequest;
+import io.raftkit.session.SessionRequest.Silent;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

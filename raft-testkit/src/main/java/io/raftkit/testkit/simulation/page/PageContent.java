@@ -7,7 +7,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
-import io.raftkit.runtime.session.SessionRequest;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
 import io.raftkit.testkit.simulation.observation.ObservedStateMachine;

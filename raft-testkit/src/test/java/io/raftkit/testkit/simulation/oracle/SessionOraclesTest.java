@@ -14,7 +14,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
-import io.raftkit.runtime.session.SessionRequest;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.testkit.simulation.observation.AppliedCommand;

@@ -1,4 +1,4 @@
-package io.raftkit.runtime.session;
+package io.raftkit.session;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogEntry;

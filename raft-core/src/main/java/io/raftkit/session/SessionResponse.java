@@ -1,4 +1,4 @@
-package io.raftkit.runtime.session;
+package io.raftkit.session;
 
 import io.raftkit.model.Bytes;
 
@@ -47,7 +47,8 @@ public record SessionResponse(Status status, Bytes result) {
     /** The response to most commands, which every server keeps for a while. */
     private static final Bytes DONE_WITHOUT_RESULT = Bytes.wrap(new byte[] {Status.DONE.code});
 
-    SessionResponse(Status status) {
+    /** A response without a result. */
+    public SessionResponse(Status status) {
         this(status, Bytes.EMPTY);
     }
 
