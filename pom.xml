@@ -29,6 +29,7 @@
     <module>raft-spring-boot-starter</module>
     <module>raft-examples</module>
     <module>raft-bench</module>
+    <module>raft-system-tests</module>
   </modules>
 
   <properties>
@@ -44,6 +45,19 @@
       junit.jupiter.execution.timeout.thread.mode.default = separate_thread
       junit.jupiter.execution.timeout.threaddump.enabled = true
     </test.limits>
+    <!-- For tests that share nothing and do not depend on real time. -->
+    <test.parallel>
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.mode.default = same_thread
+      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+      junit.jupiter.execution.parallel.config.strategy = dynamic
+    </test.parallel>
+    <!-- The quick tier leaves out tests with this tag. See the profiles. -->
+    <test.excluded>full</test.excluded>
+    <!-- The profiles "lint" and "full" switch Spotless, Error Prone and NullAway on with these two. -->
+    <lint.phase>none</lint.phase>
+    <lint.argument>-Werror</lint.argument>
+    <errorprone.argument>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(sources|test-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</errorprone.argument>
     <!-- For tests that end before the optimizing compiler pays off. -->
     <test.brief.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.brief.jvm>
 
@@ -310,7 +324,7 @@
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(sources|test-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</arg>
+            <arg>${lint.argument}</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -337,6 +351,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${test.excluded}</excludedGroups>
           <properties>
             <configurationParameters>${test.limits}</configurationParameters>
           </properties>
@@ -348,6 +363,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <excludedGroups>${test.excluded}</excludedGroups>
           <properties>
             <configurationParameters>${test.limits}</configurationParameters>
           </properties>
@@ -402,10 +418,34 @@
         </configuration>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>${lint.phase}</phase>
             <goals>
               <goal>check</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin> <!-- Error Prone sees only what is compiled, and Maven would keep the classes of an unchecked build. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>unchecked-classes</id>
+            <phase>${lint.phase}</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>*classes/**/*.class</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -413,6 +453,46 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Spotless, Error Prone and NullAway: mvn -Plint test-compile -->
+      <id>lint</id>
+      <properties>
+        <lint.phase>initialize</lint.phase>
+        <lint.argument>${errorprone.argument}</lint.argument>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The same checks, and all tests: mvn verify -Pfull -->
+      <id>full</id>
+      <properties>
+        <lint.phase>initialize</lint.phase>
+        <lint.argument>${errorprone.argument}</lint.argument>
+        <test.excluded>nothing</test.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named on the command line runs, whatever its tier. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded>nothing</test.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded>nothing</test.excluded>
+      </properties>
+    </profile>
     <profile>
       <!-- For Maven Central: docs/RELEASING.md. -->
       <id>release</id>

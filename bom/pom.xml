@@ -151,6 +151,7 @@
               <excludeArtifacts>
                 <excludeArtifact>raft-examples</excludeArtifact>
                 <excludeArtifact>raft-bench</excludeArtifact>
+                <excludeArtifact>raft-system-tests</excludeArtifact>
               </excludeArtifacts>
             </configuration>
           </plugin>

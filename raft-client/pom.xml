@@ -15,7 +15,6 @@
   <properties>
     <raftkit.module>io.raftkit.client</raftkit.module>
     <argLine>${test.brief.jvm}</argLine>
-    <forkCount>2</forkCount> <!-- the integration tests mostly wait -->
   </properties>
 
   <dependencies>

@@ -49,13 +49,6 @@
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency> <!-- plants bugs -->
-      <groupId>io.raftkit</groupId>
-      <artifactId>raft-testkit</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -67,4 +60,28 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin> <!-- raft-system-tests plants bugs into this simulation -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>simulation</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip> <!-- also with maven.test.skip, because another module names this jar -->
+              <excludes>
+                <exclude>**/*Test*.class</exclude>
+                <exclude>**/*IT*.class</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

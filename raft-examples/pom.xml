@@ -88,22 +88,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The store of MvStoreScores, an example in the docs. -->
-    <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2-mvstore</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-pkitesting</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
@@ -127,18 +111,6 @@
               <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
             </manifest>
           </archive>
-        </configuration>
-      </plugin>
-      <!-- Most of what they do is wait for processes and time: two at once, each in a process of its own. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <forkCount>2</forkCount>
-          <systemPropertyVariables>
-            <maven.home>${maven.home}</maven.home>
-            <raftkit.repository>${settings.localRepository}</raftkit.repository>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <!-- One runnable jar beside the thin artifact, which stays what other modules depend on. -->

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Runs each benchmark once in this process, to check that it works. The results mean nothing. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("full")
 class BenchmarksIT {
     /**
      * Benchmarks times parameters: cluster 3 x 5 + 2, log 2, core 2, codec 2 x 3, entry 2, durable append 4, opening 2,

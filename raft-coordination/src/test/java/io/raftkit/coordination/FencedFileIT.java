@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * one writes again, so that two of three are always there. {@code -Draftkit.fenced=5m} sets how long. {@link
  * TakeoverTest} checks the gaps, in virtual time.
  */
+@Tag("full")
 class FencedFileIT {
     private static final Duration TIME =
             Duration.parse("PT" + System.getProperty("raftkit.fenced", "20s").toUpperCase(Locale.ROOT));

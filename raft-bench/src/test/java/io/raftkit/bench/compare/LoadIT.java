@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Load generators with a member that completes requests at once, and with a real cluster. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class LoadIT {
     private static final long STALL_NANOS = 200_000_000;
 

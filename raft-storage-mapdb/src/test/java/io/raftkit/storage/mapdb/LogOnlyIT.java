@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log works without the libraries that only MapDB's collections need, see docs/USING.md. */
+@Tag("full")
 class LogOnlyIT {
     private static final List<String> ONLY_FOR_COLLECTIONS =
             List.of("kotlin-stdlib", "eclipse-collections", "guava", "elsa", "lz4-java");

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.Serializer;
 
 /** Without {@link StringValues}, the process of this test crashes on JDK 21 and 25. */
+@Tag("full")
 class StringValuesIT {
     private static final int CHANGES = 30_000;
     private static final int KEYS = 2_000;

@@ -1,0 +1,142 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.raftkit</groupId>
+    <artifactId>raft-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>raft-system-tests</artifactId>
+  <name>RaftKit: raft-system-tests</name>
+  <description>Tests that span modules: architecture, manual, seeds, planted bugs, servers as processes. Not published.</description>
+
+  <properties>
+    <raftkit.module>io.raftkit.system</raftkit.module>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <raftkit.seeds>200</raftkit.seeds>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.raftkit</groupId>
+      <artifactId>raft-examples</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkit</groupId>
+      <artifactId>raft-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkit</groupId>
+      <artifactId>raft-bench</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkit</groupId>
+      <artifactId>raft-spring-boot-starter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkit</groupId>
+      <artifactId>raft-coordination</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency> <!-- the store of MvStoreScores, an example in the docs -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2-mvstore</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Many small worlds, each on one thread: nothing for a collector to do beside them. -->
+          <argLine>-XX:+UseSerialGC</argLine>
+          <properties>
+            <configurationParameters>${test.limits}
+              ${test.parallel}</configurationParameters>
+          </properties>
+          <systemPropertyVariables>
+            <raftkit.seeds>${raftkit.seeds}</raftkit.seeds>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration>
+              <excludedGroups>planted,${test.excluded}</excludedGroups>
+            </configuration>
+          </execution>
+          <execution> <!-- each bug has its own copy of all classes, which would keep the optimizing compiler busy -->
+            <id>planted</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <groups>planted</groups>
+              <argLine>${test.brief.jvm}</argLine>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${test.brief.jvm}</argLine>
+          <systemPropertyVariables>
+            <maven.home>${maven.home}</maven.home>
+            <raftkit.repository>${settings.localRepository}</raftkit.repository>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin> <!-- there are only tests -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>full</id>
+      <properties>
+        <raftkit.seeds>2000</raftkit.seeds>
+      </properties>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,96 @@
+package io.raftkit.examples.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftkit.examples.Eventually;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server that cannot use its data stops with the exit code that the manual names, and the others see it. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
+class FatalFaultIT {
+    private static final Path PRLIMIT = Path.of("/usr/bin/prlimit");
+    private static final int BROKEN = 3;
+    private static final int OTHER = 1;
+    private static final int KEYS = 60;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aServerThatCannotWriteItsLogStopsAndTheOthersReportThat() throws Throwable {
+        assumeTrue(Files.isExecutable(PRLIMIT), "skipped, because this system has no prlimit");
+        try (ServerCluster cluster = new ServerCluster(directory)) {
+            cluster.startAll();
+            assertFatal(cluster, () -> limitFilesOf(cluster.server(BROKEN)), "File too large");
+        }
+    }
+
+    @Test
+    void aServerWhoseStateMachineThrowsStopsAndTheOthersReportThat() throws Throwable {
+        try (ServerCluster cluster = new ServerCluster(directory)) {
+            cluster.addArguments(BROKEN, "--state", "disk");
+            cluster.startAll();
+            IntStream.range(0, KEYS).forEach(i -> write(cluster));
+            cluster.get(BROKEN, "/kv/key0");
+            cluster.post(BROKEN, "/snapshot"); // commits the state
+            cluster.stop(BROKEN); // empties the cache
+            cluster.startAll();
+            Path pages = cluster.data(BROKEN).resolve("state/pages");
+            assertFatal(cluster, () -> Files.write(pages, new byte[(int) Files.size(pages)]), "the state is damaged");
+        }
+    }
+
+    private static void write(ServerCluster cluster) {
+        cluster.post(OTHER, "/key" + cluster.nextNumber() % KEYS + "=" + "x".repeat(10_000));
+    }
+
+    private static void assertFatal(ServerCluster cluster, Executable fault, String message) throws Throwable {
+        awaitConnected(cluster, "1.0");
+        assertThat(isLive(cluster, BROKEN)).isTrue();
+
+        fault.execute();
+        long begun = System.nanoTime();
+        Eventually.holds("a failed probe", () -> {
+            write(cluster);
+            return !isLive(cluster, BROKEN);
+        });
+        awaitConnected(cluster, "0.0");
+        System.out.printf("%s: in health and metrics after %d ms%n", message, (System.nanoTime() - begun) / 1_000_000);
+
+        assertThat(cluster.server(BROKEN).awaitExit()).isEqualTo(1);
+        assertThat(cluster.server(BROKEN).output()).contains(message);
+        assertThat(isLive(cluster, OTHER)).isTrue();
+    }
+
+    private static void awaitConnected(ServerCluster cluster, String value) {
+        String line = "raftkit_peer_connected{node=\"" + OTHER + "\",peer=\"" + BROKEN + "\"} " + value;
+        Eventually.holds(line, () -> cluster.get(OTHER, "/metrics").body().contains(line));
+    }
+
+    private static boolean isLive(ServerCluster cluster, int id) {
+        try {
+            return cluster.once(id, "GET", "/health/live").statusCode() == 200;
+        } catch (UncheckedIOException e) {
+            return false;
+        }
+    }
+
+    /** Lets writes beyond the first 4 KiB of a file fail from now on. */
+    private static void limitFilesOf(ServerProcess server) throws Exception {
+        Process limit = new ProcessBuilder(PRLIMIT.toString(), "--pid", Long.toString(server.pid()), "--fsize=4096")
+                .inheritIO()
+                .start();
+        assertThat(limit.waitFor()).isZero();
+    }
+}

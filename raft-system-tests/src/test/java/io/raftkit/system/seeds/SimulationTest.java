@@ -1,0 +1,142 @@
+package io.raftkit.system.seeds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.testkit.simulation.Simulation;
+import io.raftkit.testkit.simulation.SimulationReport;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs 200 seeds, or 2,000 in the full tier. {@code -Draftkit.seeds=N} sets their number and {@code -Draftkit.from=S}
+ * the first one. {@code -Draftkit.seed=S} runs a single seed, and {@code -Draftkit.only=KEPT} replays its minimised
+ * run. A seed that fails is minimised, and its timeline is written as a page.
+ */
+class SimulationTest {
+    private static final long SEEDS = 2_000;
+    private static final long MAX_MINUTES_PER_SEED = 30;
+    private static final Path PAGES = Path.of("target", "simulation");
+
+    @Test
+    @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large, and each has a limit
+    void everyPropertyHoldsInEverySeed() throws InterruptedException {
+        Long only = Long.getLong("raftkit.seed");
+        long from = Long.getLong("raftkit.from", 0);
+        long[] seeds = only != null
+                ? new long[] {only}
+                : LongStream.range(from, from + Long.getLong("raftkit.seeds", SEEDS))
+                        .toArray();
+        List<SimulationReport> reports = runAll(seeds);
+        assertThat(reports).hasSize(seeds.length);
+        if (seeds.length >= SEEDS) {
+            assertThat(reports).as("seeds with crashes").anyMatch(report -> report.crashes() > 20);
+            assertThat(reports).as("seeds that install snapshots").anyMatch(report -> report.snapshotsInstalled() > 5);
+            assertThat(reports).as("seeds that resume transfers").anyMatch(report -> report.snapshotsResumed() > 0);
+            assertThat(reports).as("seeds with many elections").anyMatch(report -> report.elections() > 20);
+            assertThat(reports).as("seeds with failing disks").anyMatch(report -> report.breakdowns() > 5);
+            assertThat(reports).as("seeds with congested links").anyMatch(report -> report.congestions() > 5);
+            assertThat(reports).as("seeds in which only a core recovers").anyMatch(report -> report.leftBroken() > 1);
+            assertThat(reports).as("seeds that lose disks").anyMatch(report -> report.wipes() > 1);
+            assertThat(reports).as("seeds that change members").anyMatch(report -> report.changes() > 20);
+            assertThat(reports).as("seeds that transfer leadership").anyMatch(report -> report.transfers() > 5);
+            assertThat(reports).as("seeds with lease reads").anyMatch(report -> report.leaseReads() > 100);
+            assertThat(reports).allMatch(report -> report.acknowledged() > 0);
+        }
+    }
+
+    /** Regression test: this seed has revealed a bug with all faults, but without sessions. */
+    @ParameterizedTest
+    @ValueSource(longs = 7400018)
+    void bugsFoundWithAllFaultsStayFixed(long seed) {
+        Simulation asItWas = Simulation.of(seed).sessions(0);
+        assertThat(asItWas.run().acknowledged()).isPositive();
+    }
+
+    /** Regression test: in each of these seeds, the cluster or a request once made no progress. */
+    @ParameterizedTest
+    @ValueSource(longs = {96000762, 99001656, 99002332, 99004366, 101004072})
+    void livenessBugsFoundByTheseSeedsStayFixed(long seed) {
+        assertThat(Simulation.of(seed).run().acknowledged()).isPositive();
+    }
+
+    /** Regression test: a removed node of an old version asks to return after the cluster has begun to use sessions. */
+    @Test
+    void refusingARemovedNodeOfAnOldVersionIsNoViolation() {
+        assertThat(Simulation.of(98000898).run().acknowledged()).isPositive();
+    }
+
+    /** Regression test: in these seeds, a node stops while it has several sessions, whose order once was random. */
+    @ParameterizedTest
+    @ValueSource(longs = {81, 358})
+    void sessionsOfAStoppedNodeEndInTheSameOrderInEachRun(long seed) {
+        Stream<Long> hashes = Stream.generate(() -> Simulation.of(seed).run().traceHash());
+        assertThat(hashes.limit(8).distinct()).hasSize(1);
+    }
+
+    @Test
+    void theSameSeedGivesTheSameRun() {
+        for (long seed = 1000; seed < 1005; seed++) {
+            assertThat(Simulation.of(seed).run()).isEqualTo(Simulation.of(seed).run());
+        }
+    }
+
+    @Test
+    void differentSeedsGiveDifferentRuns() {
+        assertThat(Simulation.of(1).run().traceHash())
+                .isNotEqualTo(Simulation.of(2).run().traceHash());
+    }
+
+    private static List<SimulationReport> runAll(long[] seeds) throws InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(2);
+        try {
+            List<Future<SimulationReport>> runs = new ArrayList<>();
+            for (long seed : seeds) {
+                runs.add(threads.submit(() -> Simulation.of(seed)
+                        .replayedBy(kept -> replay(seed, kept))
+                        .report(PAGES, System.out::println)
+                        .run()));
+            }
+            List<SimulationReport> reports = new ArrayList<>();
+            for (int i = 0; i < seeds.length; i++) {
+                reports.add(outcome(seeds[i], runs.get(i)));
+            }
+            return reports;
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** The command that runs one seed of {@link #everyPropertyHoldsInEverySeed}. */
+    static String replay(long seed, String kept) {
+        return "mvn -pl raft-system-tests -am test -Dtest=SimulationTest#everyPropertyHoldsInEverySeed"
+                + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.seed=" + seed
+                + (kept.isEmpty() ? "" : " -Draftkit.only=" + kept);
+    }
+
+    private static SimulationReport outcome(long seed, Future<SimulationReport> run) throws InterruptedException {
+        try {
+            return run.get(MAX_MINUTES_PER_SEED, TimeUnit.MINUTES);
+        } catch (TimeoutException e) {
+            throw new AssertionError(
+                    "seed " + seed + " hangs: a step has not ended for " + MAX_MINUTES_PER_SEED + " min");
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof AssertionError violation) {
+                throw violation;
+            }
+            throw new AssertionError(failed.getCause());
+        }
+    }
+}
