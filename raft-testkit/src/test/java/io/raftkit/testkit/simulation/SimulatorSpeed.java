@@ -1,9 +1,7 @@
-package io.raftkit.system.seeds;
+package io.raftkit.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.testkit.simulation.Simulation;
-import io.raftkit.testkit.simulation.SimulationReport;
 import com.sun.management.OperatingSystemMXBean;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
@@ -26,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * Measures how much virtual time a CPU simulates. This is a benchmark, so the build does not run it:
  *
  * <pre>
- * mvn -pl raft-system-tests -am test -Dtest=SimulatorSpeed -Dsurefire.failIfNoSpecifiedTests=false
+ * mvn -pl raft-testkit -am test -Dtest=SimulatorSpeed -Dsurefire.failIfNoSpecifiedTests=false
  * </pre>
  *
  * <p>Each workload runs twice; the second result counts, because the code is compiled by then. {@code
