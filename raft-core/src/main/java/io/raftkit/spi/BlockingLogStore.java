@@ -60,7 +60,7 @@ public final class BlockingLogStore implements LogStore {
     private final DiskTask preallocate = this::preallocate;
 
     /** Guarded by the disk lock. */
-    private final WriteGroup group = new WriteGroup();
+    private final WriteBatch batch = new WriteBatch();
 
     // Guarded by this, which is never held during I/O.
     private final Deque<QueuedWrite> queue = new ArrayDeque<>();
@@ -79,7 +79,7 @@ public final class BlockingLogStore implements LogStore {
     private @Nullable StorageException failure;
 
     private enum Preallocation {
-        /** Nothing to do, as far as is known: the next group may change that. */
+        /** Nothing to do, as far as is known: the next batch may change that. */
         DONE,
         /** There is more to do, also while no write is queued. */
         DUE,
@@ -245,43 +245,43 @@ public final class BlockingLogStore implements LogStore {
         callbacks.run();
     }
 
-    /** Makes the next group of queued writes durable, as far as there is space for it. */
+    /** Makes the next batch of queued writes durable, as far as there is space for it. */
     private void commit() {
-        takeGroup();
+        takeBatch();
         try {
-            NoSpaceException missing = applyGroup();
+            NoSpaceException missing = applyBatch();
             boolean isCompacted = compactLog();
-            if (!group.writes().isEmpty() || isCompacted) {
+            if (!batch.writes().isEmpty() || isCompacted) {
                 EventLoop clock = opened().disk();
                 long begin = clock.nanoTime();
                 log.sync();
                 long nanos = clock.nanoTime() - begin;
                 overlay.durable(advanceDurable());
-                group.complete(callbacks, opened().listener(), nanos);
+                batch.complete(callbacks, opened().listener(), nanos);
             }
             if (missing != null) {
                 putBack(missing);
             }
-            if (isCompacted || group.hasReset()) {
+            if (isCompacted || batch.hasReset()) {
                 space.freed(opened());
             }
         } catch (IOException | RuntimeException | Error e) {
-            fail(e, group.writes());
+            fail(e, batch.writes());
         } finally {
-            group.clear();
+            batch.clear();
         }
     }
 
-    private synchronized void takeGroup() {
+    private synchronized void takeBatch() {
         if (shortage == null) {
-            group.takeFrom(queue);
+            batch.takeFrom(queue);
         }
     }
 
-    private @Nullable NoSpaceException applyGroup() throws IOException {
+    private @Nullable NoSpaceException applyBatch() throws IOException {
         content.lock();
         try {
-            return group.applyTo(log);
+            return batch.applyTo(log);
         } finally {
             content.unlock();
         }
@@ -306,7 +306,7 @@ public final class BlockingLogStore implements LogStore {
     }
 
     private synchronized @Nullable LogId takeCompaction() {
-        if (!isCompactable(durableNumber + group.applied())) {
+        if (!isCompactable(durableNumber + batch.applied())) {
             return null;
         }
         LogId taken = compaction;
@@ -320,15 +320,15 @@ public final class BlockingLogStore implements LogStore {
     }
 
     private synchronized long advanceDurable() {
-        durableNumber += group.applied();
+        durableNumber += batch.applied();
         return durableNumber;
     }
 
     /** Puts writes that found no space back at the front of the queue. They wait, unless others have made progress. */
     private void putBack(NoSpaceException missing) {
-        boolean isStuck = group.applied() == 0;
+        boolean isStuck = batch.applied() == 0;
         synchronized (this) {
-            group.returnRestTo(queue);
+            batch.returnRestTo(queue);
             shortage = isStuck ? missing : null;
         }
         if (isStuck) {

@@ -41,7 +41,7 @@ public interface NodeObserver {
     }
 
     /**
-     * A group of commands has passed a stage together.
+     * A batch of commands has passed a stage together.
      *
      * @param server the server where the time was spent: the follower for {@link Stage#NETWORK} and {@link
      *     Stage#FOLLOWER_DISK}, otherwise this node

@@ -74,7 +74,7 @@ public class RaftKitLibrary implements RaftLibrary {
         String version = RaftNode.class.getPackage().getImplementationVersion();
         return new Settings(
                 "RaftKit " + (version == null ? "(development build)" : version),
-                "MapDbLogStore: direct write (bypasses the page cache) and fdatasync for each group of entries",
+                "MapDbLogStore: direct write (bypasses the page cache) and fdatasync for each batch of entries",
                 "NettyTransport over TCP, " + (Epoll.isAvailable() ? "epoll" : "NIO"),
                 "CRC32C of every entry, computed by the leader, verified by followers, stored on disk",
                 (way == Way.DISK

@@ -6,7 +6,7 @@ import io.raftkit.model.EntryType;
 import io.raftkit.model.LogEntry;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
-import io.raftkit.storage.mapdb.StoredGroup;
+import io.raftkit.storage.mapdb.StoredBatch;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Objects;
@@ -18,11 +18,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints the groups of writes in a log. */
+/** Prints the batches of writes in a log. */
 @Command(
         name = "dump",
         description = {
-            "Prints every group of writes and its entries in the order of the files, including entries that later",
+            "Prints every batch of writes and its entries in the order of the files, including entries that later",
             "writes have replaced."
         },
         footer = {"", "Exit codes: 0 if all durable data is readable, 1 if not, 2 on wrong usage."})
@@ -44,12 +44,12 @@ final class DumpCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-        LogReport report = LogInspection.of(options.log(), group -> print(group, out));
+        LogReport report = LogInspection.forEachBatch(options.log(), batch -> print(batch, out));
         return options.print(report, out);
     }
 
-    private void print(StoredGroup group, PrintWriter out) {
-        List<LogEntry> selected = group.entries().stream()
+    private void print(StoredBatch batch, PrintWriter out) {
+        List<LogEntry> selected = batch.entries().stream()
                 .filter(entry -> entry.index() >= from && entry.index() <= to)
                 .toList();
         boolean isUnfiltered = from == 0 && to == Long.MAX_VALUE;
@@ -57,17 +57,17 @@ final class DumpCommand implements Callable<Integer> {
             return;
         }
         if (options.isJson()) {
-            out.println(ReportJson.of(group, selected));
+            out.println(ReportJson.of(batch, selected));
             return;
         }
         out.printf(
-                "group %d at byte %d of %s: %s after %s, %s%n",
-                group.sequence(),
-                group.offset(),
-                group.file().getFileName(),
-                group.reset() ? "the log starts anew" : group.entries().size() + " entries",
-                group.after(),
-                ReportText.hardState(group.hardState()));
+                "batch %d at byte %d of %s: %s after %s, %s%n",
+                batch.sequence(),
+                batch.offset(),
+                batch.file().getFileName(),
+                batch.reset() ? "the log starts anew" : batch.entries().size() + " entries",
+                batch.after(),
+                ReportText.hardState(batch.hardState()));
         for (LogEntry entry : selected) {
             out.printf("  %s: %s%n", entry, content(entry));
         }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.storage.mapdb.LogReport;
-import io.raftkit.storage.mapdb.StoredGroup;
+import io.raftkit.storage.mapdb.StoredBatch;
 import java.util.List;
 
 /** The content of a log as JSON. */
@@ -32,7 +32,7 @@ final class ReportJson {
                     .put("file", segment.file().toString())
                     .put("sizeBytes", segment.sizeBytes())
                     .put("usedBytes", segment.usedBytes())
-                    .put("groups", segment.groups())
+                    .put("groups", segment.batches())
                     .put("entries", segment.entries());
         }
         ArrayNode damages = json.putArray("damages");
@@ -49,14 +49,14 @@ final class ReportJson {
         return json;
     }
 
-    /** A group with some of its entries, whose payloads are in Base64. */
-    static ObjectNode of(StoredGroup group, List<LogEntry> selected) {
-        ObjectNode json = of(group.hardState())
-                .put("sequence", group.sequence())
-                .put("file", group.file().toString())
-                .put("offset", group.offset())
-                .put("afterIndex", group.after().index())
-                .put("reset", group.reset());
+    /** A batch with some of its entries, whose payloads are in Base64. */
+    static ObjectNode of(StoredBatch batch, List<LogEntry> selected) {
+        ObjectNode json = of(batch.hardState())
+                .put("sequence", batch.sequence())
+                .put("file", batch.file().toString())
+                .put("offset", batch.offset())
+                .put("afterIndex", batch.after().index())
+                .put("reset", batch.reset());
         ArrayNode entries = json.putArray("entries");
         for (LogEntry entry : selected) {
             entries.addObject()

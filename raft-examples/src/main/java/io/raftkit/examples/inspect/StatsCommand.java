@@ -6,7 +6,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.LogReport.SegmentReport;
-import io.raftkit.storage.mapdb.StoredGroup;
+import io.raftkit.storage.mapdb.StoredBatch;
 import java.io.PrintWriter;
 import java.util.EnumMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /** Prints the sizes of a log. */
 @Command(
         name = "stats",
-        description = "Prints the sizes of files, groups of writes, and entries.",
+        description = "Prints the sizes of files, batches of writes, and entries.",
         footer = {"", "Exit codes: 0 if all durable data is readable, 1 if not, 2 on wrong usage."})
 final class StatsCommand implements Callable<Integer> {
     @Mixin
@@ -31,16 +31,16 @@ final class StatsCommand implements Callable<Integer> {
     private @Nullable CommandSpec spec;
 
     private final Map<EntryType, Long> byType = new EnumMap<>(EntryType.class);
-    private long groups;
+    private long batches;
     private long entries;
     private long entryBytes;
-    private long largestGroup;
+    private long largestBatch;
     private long largestEntry;
 
     @Override
     public Integer call() {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
-        LogReport report = LogInspection.of(options.log(), this::count);
+        LogReport report = LogInspection.forEachBatch(options.log(), this::count);
         if (options.isJson()) {
             out.println(json(report));
         } else {
@@ -52,10 +52,10 @@ final class StatsCommand implements Callable<Integer> {
 
     private ObjectNode json(LogReport report) {
         ObjectNode json = ReportJson.of(report)
-                .put("groups", groups)
+                .put("groups", batches)
                 .put("entries", entries)
                 .put("entryBytes", entryBytes)
-                .put("largestGroupEntries", largestGroup)
+                .put("largestGroupEntries", largestBatch)
                 .put("largestEntryBytes", largestEntry);
         ObjectNode types = json.putObject("entriesByType");
         byType.forEach((type, count) -> types.put(type.name(), count));
@@ -65,11 +65,11 @@ final class StatsCommand implements Callable<Integer> {
     private void print(LogReport report, PrintWriter out) {
         for (SegmentReport segment : report.segments()) {
             out.printf(
-                    "%s: %d bytes, %d used, %d groups, %d entries%n",
+                    "%s: %d bytes, %d used, %d batches, %d entries%n",
                     segment.file().getFileName(),
                     segment.sizeBytes(),
                     segment.usedBytes(),
-                    segment.groups(),
+                    segment.batches(),
                     segment.entries());
         }
         long size =
@@ -81,8 +81,8 @@ final class StatsCommand implements Callable<Integer> {
         out.printf("%d entries written, %d of them in the log: %s%n", entries, live, byType);
         out.printf("%d bytes an entry on average, %d at most%n", average(entryBytes, entries), largestEntry);
         out.printf(
-                "%d groups: %d entries in one on average, %d at most%n",
-                groups, average(entries, groups), largestGroup);
+                "%d batches: %d entries in one on average, %d at most%n",
+                batches, average(entries, batches), largestBatch);
         out.println(report.isSound() ? "sound" : "DAMAGED: see 'storage verify'");
     }
 
@@ -90,11 +90,11 @@ final class StatsCommand implements Callable<Integer> {
         return count == 0 ? 0 : total / count;
     }
 
-    private void count(StoredGroup group) {
-        groups++;
-        entries += group.entries().size();
-        largestGroup = Math.max(largestGroup, group.entries().size());
-        for (LogEntry entry : group.entries()) {
+    private void count(StoredBatch batch) {
+        batches++;
+        entries += batch.entries().size();
+        largestBatch = Math.max(largestBatch, batch.entries().size());
+        for (LogEntry entry : batch.entries()) {
             entryBytes += entry.sizeBytes();
             largestEntry = Math.max(largestEntry, entry.sizeBytes());
             byType.merge(entry.type(), 1L, Long::sum);

@@ -7,7 +7,7 @@ import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.recovery.LogReplay;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
-import io.raftkit.storage.mapdb.StoredGroup;
+import io.raftkit.storage.mapdb.StoredBatch;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import java.util.Set;
 final class LogState {
     private final LogReplay replay = new LogReplay(new KeyValueStore());
 
-    /** The group that last wrote the entry at {@code i + 1}. */
+    /** The batch that last wrote the entry at {@code i + 1}. */
     private final List<Long> writtenBy = new ArrayList<>();
 
     private final NodeId owner;
@@ -35,7 +35,7 @@ final class LogState {
      * @throws IOException if it is damaged, empty, or does not begin with the first entry
      */
     LogState(Path log) throws IOException {
-        LogReport report = LogInspection.of(log, this::note);
+        LogReport report = LogInspection.forEachBatch(log, this::note);
         owner = report.owner().node();
         if (!report.isSound()) {
             throw new IOException(report.damages().get(0) + "; 'storage verify' lists all damage");
@@ -45,22 +45,22 @@ final class LogState {
                     + report.shape().base()
                     + ", and the snapshot up to that entry is missing: start the server, and POST /snapshot");
         }
-        LogInspection.of(log, this::apply);
+        LogInspection.forEachBatch(log, this::apply);
         if (replay.metadata().isEmpty()) {
             throw new IOException("the log in " + log + " has no entries");
         }
     }
 
-    private void note(StoredGroup group) {
-        int kept = (int) Math.min(writtenBy.size(), group.after().index());
+    private void note(StoredBatch batch) {
+        int kept = (int) Math.min(writtenBy.size(), batch.after().index());
         writtenBy.subList(kept, writtenBy.size()).clear();
-        group.entries().forEach(entry -> writtenBy.add(group.sequence()));
+        batch.entries().forEach(entry -> writtenBy.add(batch.sequence()));
     }
 
-    private void apply(StoredGroup group) {
-        for (LogEntry entry : group.entries()) {
+    private void apply(StoredBatch batch) {
+        for (LogEntry entry : batch.entries()) {
             boolean isKept =
-                    entry.index() <= writtenBy.size() && writtenBy.get((int) entry.index() - 1) == group.sequence();
+                    entry.index() <= writtenBy.size() && writtenBy.get((int) entry.index() - 1) == batch.sequence();
             if (isKept) {
                 replay.apply(entry);
             }

@@ -59,7 +59,7 @@ final class NodeView {
                 .toList();
     }
 
-    /** For each commit stage, the number of groups that have passed it, and their total time in seconds. */
+    /** For each commit stage, the number of batches that have passed it, and their total time in seconds. */
     private static Map<String, double[]> stages(MeterRegistry registry) {
         Map<String, double[]> stages = new TreeMap<>();
         for (Timer timer : registry.find("raftkit.commit.stage").timers()) {

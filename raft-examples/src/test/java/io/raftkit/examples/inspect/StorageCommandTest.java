@@ -117,7 +117,7 @@ class StorageCommandTest {
     void allEntriesOrARangeAreDumped() {
         assertThat(run("storage", "dump", "--data", data.toString())).isZero();
         assertThat(out.toString())
-                .contains("group 1 at byte 256 of")
+                .contains("batch 1 at byte 256 of")
                 .contains("command 1")
                 .contains("command 5");
         out.getBuffer().setLength(0);
@@ -134,7 +134,7 @@ class StorageCommandTest {
         assertThat(json(0, "stats").at("/0/entriesByType/COMMAND").asInt()).isEqualTo(5);
         JsonNode dumped = json(0, "dump");
         assertThat(dumped)
-                .as("five writes, the group written on closing, and the report")
+                .as("five writes, the batch written on closing, and the report")
                 .hasSize(7);
         assertThat(dumped.at("/1/entries/0/payload").binaryValue()).asString().isEqualTo("command 2");
         assertThat(dumped.at("/6/sound").asText()).isEqualTo("true");

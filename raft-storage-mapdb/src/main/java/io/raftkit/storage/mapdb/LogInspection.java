@@ -24,16 +24,35 @@ public final class LogInspection {
      * @throws StorageException if there is no log, or it cannot be read at all
      */
     public static LogReport of(Path directory) {
-        return of(directory, group -> {});
+        return forEachBatch(directory, batch -> {});
     }
 
     /**
-     * Checks a log, and passes every readable group to {@code visitor}, in order.
+     * Checks a log, and passes every readable batch to {@code visitor}, in order.
+     *
+     * @deprecated use {@link #forEachBatch}
+     */
+    @Deprecated(since = "0.1.0")
+    public static LogReport of(Path directory, Consumer<StoredGroup> visitor) {
+        return forEachBatch(
+                directory,
+                batch -> visitor.accept(new StoredGroup(
+                        batch.file(),
+                        batch.offset(),
+                        batch.sequence(),
+                        batch.after(),
+                        batch.reset(),
+                        batch.hardState(),
+                        batch.entries())));
+    }
+
+    /**
+     * Checks a log, and passes every readable batch to {@code visitor}, in order.
      *
      * @param directory as given to {@link MapDbLogStore#open(Path)}
      * @throws StorageException if there is no log, or it cannot be read at all
      */
-    public static LogReport of(Path directory, Consumer<StoredGroup> visitor) {
+    public static LogReport forEachBatch(Path directory, Consumer<StoredBatch> visitor) {
         StoreDirectory store = new StoreDirectory(directory);
         if (!Files.exists(store.identity())) {
             throw new StorageException(directory + " holds no log: it has no file 'identity'");

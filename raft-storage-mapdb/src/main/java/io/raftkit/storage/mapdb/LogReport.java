@@ -61,11 +61,27 @@ public record LogReport(
      *
      * @param file its path
      * @param sizeBytes its size
-     * @param usedBytes offset of the end of the last readable group
-     * @param groups number of readable groups
+     * @param usedBytes offset of the end of the last readable batch
+     * @param groups number of readable batches, see {@link #batches}
      * @param entries number of entries in them, including entries that were replaced later
      */
-    public record SegmentReport(Path file, long sizeBytes, long usedBytes, long groups, long entries) {}
+    public record SegmentReport(Path file, long sizeBytes, long usedBytes, long groups, long entries) {
+        /** The number of readable batches. */
+        public long batches() {
+            return groups;
+        }
+
+        /**
+         * The number of readable batches.
+         *
+         * @deprecated use {@link #batches}
+         */
+        @Deprecated(since = "0.1.0")
+        @Override
+        public long groups() {
+            return groups;
+        }
+    }
 
     /** Damage that begins at byte {@code offset} of {@code file}. */
     public record Damage(Path file, long offset, String what) {

@@ -4,14 +4,14 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.CorruptRecordException;
 import io.raftkit.model.LogEntry;
-import io.raftkit.storage.mapdb.format.GroupFormat;
+import io.raftkit.storage.mapdb.format.BatchFormat;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of the places of some entries. It is made under the lock of {@link Segments}, and read without it, while
- * other threads write to the log. This is safe: {@link #read} keeps the segments open, and groups are never
+ * other threads write to the log. This is safe: {@link #read} keeps the segments open, and batches are never
  * overwritten.
  */
 final class ReadPlan {
@@ -198,16 +198,16 @@ final class ReadPlan {
         int number = run.first();
         int at = 0;
         while (number < extent.from()) {
-            at = GroupFormat.nextRecord(bytes, at);
+            at = BatchFormat.nextRecord(bytes, at);
             at += lengthToSkip(bytes.slice(at), extent, extent.base() + 1 + number);
             number++;
         }
         int end = Math.min(run.next(), extent.to());
-        at = GroupFormat.nextRecord(bytes, at);
+        at = BatchFormat.nextRecord(bytes, at);
         while (number < end && found.fits(LogEntry.peekLength(bytes.slice(at)))) {
             LogEntry entry = entry(bytes, at, run, extent, number);
             found.add(entry);
-            at = GroupFormat.nextRecord(bytes, at + entry.sizeBytes());
+            at = BatchFormat.nextRecord(bytes, at + entry.sizeBytes());
             number++;
         }
     }
@@ -227,7 +227,7 @@ final class ReadPlan {
     private static void checkSkipped(Bytes bytes, SparseIndex.Run run, Extent extent) {
         int at = 0;
         for (int number = run.first(); number < extent.from(); number++) {
-            at = GroupFormat.nextRecord(bytes, at);
+            at = BatchFormat.nextRecord(bytes, at);
             at += parse(bytes, at, extent, extent.base() + 1 + number).sizeBytes();
         }
     }

@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the log, oldest segment first, and distinguishes torn writes from damage.
  *
- * <p>A group is written only after the one before it is durable, and the bytes after the last group are zero. So a torn
+ * <p>A batch is written only after the one before it is durable, and the bytes after the last batch are zero. So a torn
  * write is always the last one in the active segment. It was never acknowledged, and recovery removes it. If anything
- * of a later group follows an invalid one, the invalid one had been durable, so it is damaged: recovery refuses the log
+ * of a later batch follows an invalid one, the invalid one had been durable, so it is damaged: recovery refuses the log
  * without changes. It also refuses a log that ends with a sealed segment, because the next segment was durable before
  * the seal.
  */
@@ -53,7 +53,7 @@ final class Recovery {
         this.stateIndex = stateIndex;
     }
 
-    /** A log that was read, its active segment, and the offset of the next group in it. */
+    /** A log that was read, its active segment, and the offset of the next batch in it. */
     record Result(Replay replay, Segment active, long tail) {}
 
     /**
@@ -214,7 +214,7 @@ final class Recovery {
                     segment.volume(), segment.header(), next.header().chain());
             boolean mayBeMissing = i == opened.size() - 2 && isActiveEmpty;
             if (!isIntact && !mayBeMissing) {
-                throw damage(segment.path(), segment.header().groupsEnd(), Loss.OF_SEAL);
+                throw damage(segment.path(), segment.header().batchesEnd(), Loss.OF_SEAL);
             }
             if (!isIntact) {
                 return false;
@@ -224,7 +224,7 @@ final class Recovery {
     }
 
     /**
-     * Repeats the steps that precede the first group of a segment, because the previous process may have ended when it
+     * Repeats the steps that precede the first batch of a segment, because the previous process may have ended when it
      * could not make one of them durable. A later sync does not write the pages that a failed sync dropped.
      */
     private void redoSegmentStart(Segment active, boolean isSealed, Chain last) throws IOException {
@@ -269,12 +269,12 @@ final class Recovery {
     /**
      * Syncs the log, because the node acknowledges all entries in it: the previous process may have been killed between
      * a write and its sync. After a failed sync the operating system may treat unwritten pages as clean, so the last
-     * group, or the header of a segment without groups, is written again.
+     * batch, or the header of a segment without batches, is written again.
      */
     private void makeDurable(SegmentScan end) throws IOException {
         Volume active = end.segment().volume();
         byte[] window = new byte[Window.BYTES];
-        for (long at = end.lastGroupAt(); at < end.tail(); at += window.length) {
+        for (long at = end.lastBatchAt(); at < end.tail(); at += window.length) {
             int count = (int) Math.min(window.length, end.tail() - at);
             active.getData(at, window, 0, count);
             active.putData(at, window, 0, count);
@@ -291,7 +291,7 @@ final class Recovery {
     private DamagedLogException withReport(DamagedLogException first) {
         List<DamagedLogException.Range> lost;
         try {
-            lost = new Survey(directory, identity, group -> {}).run().unreadable();
+            lost = new Survey(directory, identity, batch -> {}).run().unreadable();
         } catch (IOException | RuntimeException e) {
             first.addSuppressed(e);
             return first;

@@ -8,12 +8,12 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.storage.mapdb.format.Chain;
-import io.raftkit.storage.mapdb.format.Group;
-import io.raftkit.storage.mapdb.format.GroupFormat;
+import io.raftkit.storage.mapdb.format.Batch;
+import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the groups that recovery reads, one after the other, and so rebuilds the state of the log. */
+/** Applies the batches that recovery reads, one after the other, and so rebuilds the state of the log. */
 final class Replay {
     private final Segments segments = new Segments();
     private final SegmentHeader oldest;
@@ -40,7 +40,7 @@ final class Replay {
     }
 
     /**
-     * Skips a segment without reading it, if its groups change neither the entries before it nor the term.
+     * Skips a segment without reading it, if its batches change neither the entries before it nor the term.
      *
      * <p>This holds if the log ended in the same term when the next segment began, and not earlier: two logs with the
      * same entry are equal up to there (§5.3).
@@ -74,33 +74,33 @@ final class Replay {
     }
 
     /**
-     * Applies the next group.
+     * Applies the next batch.
      *
      * @throws IllegalStateException if it does not follow the last one
      */
-    void apply(GroupFormat.Link link, long offset) {
-        Group group = link.group();
-        LogId after = group.after();
+    void apply(BatchFormat.Link link, long offset) {
+        Batch batch = link.batch();
+        LogId after = batch.after();
         if (!link.previous().equals(chain)) {
-            throw new IllegalStateException("group " + link.chain().sequence() + " follows " + chain.sequence());
+            throw new IllegalStateException("batch " + link.chain().sequence() + " follows " + chain.sequence());
         }
-        boolean fits = group.reset() || after.index() < last.index() || after.equals(last);
+        boolean fits = batch.reset() || after.index() < last.index() || after.equals(last);
         if (!fits) {
             throw new IllegalStateException("the log ends at " + last + " and cannot go on after " + after);
         }
-        if (group.reset() || after.index() < segments.base().index()) {
+        if (batch.reset() || after.index() < segments.base().index()) {
             scan.reset(after);
         } else {
             scan.truncateAfter(after.index());
         }
-        scan.hardState(group.hardState());
-        for (LogEntry entry : group.entries()) {
+        scan.hardState(batch.hardState());
+        for (LogEntry entry : batch.entries()) {
             scan.append(detached(entry));
         }
-        segments.apply(group, Math.toIntExact(offset + link.headerBytes()));
+        segments.apply(batch, Math.toIntExact(offset + link.headerBytes()));
         chain = link.chain();
-        last = group.last();
-        hardState = group.hardState();
+        last = batch.last();
+        hardState = batch.hardState();
     }
 
     /** Copies the payload of configurations: the scan keeps them, and the bytes belong to a reused buffer. */

@@ -43,7 +43,7 @@ final class SegmentFiles {
      */
     private static final long KEPT_FREE = 16 << 20;
 
-    /** The part of {@link #KEPT_FREE} that even groups without entries must leave free. */
+    /** The part of {@link #KEPT_FREE} that even batches without entries must leave free. */
     private static final long ALWAYS_FREE = 4 << 20;
 
     private static final int NO_FILE_LOCK = -1;
@@ -63,7 +63,7 @@ final class SegmentFiles {
         this.copyOnWrite = directory.copyOnWrite().orElse(null);
     }
 
-    /** Whether there is space to write a group to an existing segment. Only copy-on-write file systems need any. */
+    /** Whether there is space to write a batch to an existing segment. Only copy-on-write file systems need any. */
     boolean canOverwrite(long bytes, boolean hasEntries) throws IOException {
         return copyOnWrite == null || copyOnWrite.getUsableSpace() >= bytes + (hasEntries ? KEPT_FREE : ALWAYS_FREE);
     }
@@ -72,13 +72,13 @@ final class SegmentFiles {
         return copyOnWrite == null ? directory.usableBytes() : Math.max(0, copyOnWrite.getUsableSpace() - KEPT_FREE);
     }
 
-    /** Size of a new segment whose first group has {@code groupBytes}. */
-    long sizeFor(long groupBytes) {
-        return Math.max(options.segmentBytes(), SegmentHeader.BYTES + groupBytes + reserved() + Stamp.BYTES);
+    /** Size of a new segment whose first batch has {@code batchBytes}. */
+    long sizeFor(long batchBytes) {
+        return Math.max(options.segmentBytes(), SegmentHeader.BYTES + batchBytes + reserved() + Stamp.BYTES);
     }
 
     /**
-     * Bytes at the end of a segment that are reserved for groups without entries: terms and votes can still be written
+     * Bytes at the end of a segment that are reserved for batches without entries: terms and votes can still be written
      * while the disk has no space for another segment.
      */
     long reserved() {
@@ -127,7 +127,7 @@ final class SegmentFiles {
      * Prepares a part of the next segment: small enough to delay a write only little, and large enough to finish before
      * the active segment is full.
      *
-     * @param writeBytes length of the last group
+     * @param writeBytes length of the last batch
      * @throws NoSpaceException if there is no space for the segment
      */
     void prepareSpare(long writeBytes) throws IOException {

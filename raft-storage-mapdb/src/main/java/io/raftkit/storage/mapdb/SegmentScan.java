@@ -1,20 +1,20 @@
 package io.raftkit.storage.mapdb;
 
 import io.raftkit.error.DamagedLogException;
-import io.raftkit.storage.mapdb.format.GroupFormat;
-import io.raftkit.storage.mapdb.format.GroupReader;
+import io.raftkit.storage.mapdb.format.BatchFormat;
+import io.raftkit.storage.mapdb.format.BatchReader;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import io.raftkit.storage.mapdb.format.Window;
 import io.raftkit.storage.mapdb.inspection.Loss;
 import java.util.List;
 import java.util.Optional;
 
-/** Verifies the groups of a segment, one after the other, and applies them to a {@link Replay}. */
+/** Verifies the batches of a segment, one after the other, and applies them to a {@link Replay}. */
 final class SegmentScan {
     private final Segment segment;
     private final Replay replay;
-    private final GroupReader reader;
-    private long lastGroupAt;
+    private final BatchReader reader;
+    private long lastBatchAt;
     private long tail = SegmentHeader.BYTES;
 
     SegmentScan(Segment segment, Replay replay) {
@@ -24,21 +24,21 @@ final class SegmentScan {
         replay.add(segment);
     }
 
-    static GroupReader reader(Segment segment) {
+    static BatchReader reader(Segment segment) {
         SegmentHeader header = segment.header();
-        Window window = Window.passing(segment.volume(), header.groupsEnd());
-        return new GroupReader(window, header.incarnation(), header.number());
+        Window window = Window.passing(segment.volume(), header.batchesEnd());
+        return new BatchReader(window, header.incarnation(), header.number());
     }
 
     /**
      * Continues reading at least up to {@code offset}.
      *
-     * @return whether there may be more groups
-     * @throws DamagedLogException if a group does not follow the one before
+     * @return whether there may be more batches
+     * @throws DamagedLogException if a batch does not follow the one before
      */
     boolean readTo(long offset) {
         while (tail < offset) {
-            Optional<GroupFormat.Link> link = reader.at(tail);
+            Optional<BatchFormat.Link> link = reader.at(tail);
             if (link.isEmpty()) {
                 return false;
             }
@@ -47,16 +47,16 @@ final class SegmentScan {
             } catch (IllegalStateException e) {
                 throw damage(String.valueOf(e.getMessage()));
             }
-            lastGroupAt = tail;
+            lastBatchAt = tail;
             tail += link.get().length();
         }
         return true;
     }
 
     /**
-     * Checks that the next segment, with header {@code next}, continues the log after the last group.
+     * Checks that the next segment, with header {@code next}, continues the log after the last batch.
      *
-     * @throws DamagedLogException if groups are missing in between
+     * @throws DamagedLogException if batches are missing in between
      */
     void checkEnd(SegmentHeader next) {
         if (!replay.isFollowedBy(next)) {
@@ -72,12 +72,12 @@ final class SegmentScan {
         return segment;
     }
 
-    /** Offset of the last group that was read; 0 if there is none. */
-    long lastGroupAt() {
-        return lastGroupAt;
+    /** Offset of the last batch that was read; 0 if there is none. */
+    long lastBatchAt() {
+        return lastBatchAt;
     }
 
-    /** Offset after that group. */
+    /** Offset after that batch. */
     long tail() {
         return tail;
     }

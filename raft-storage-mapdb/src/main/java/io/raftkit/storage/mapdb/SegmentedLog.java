@@ -13,9 +13,9 @@ import io.raftkit.storage.mapdb.files.DurableFileVolume;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.format.Chain;
-import io.raftkit.storage.mapdb.format.Group;
-import io.raftkit.storage.mapdb.format.GroupEncoder;
-import io.raftkit.storage.mapdb.format.GroupFormat;
+import io.raftkit.storage.mapdb.format.Batch;
+import io.raftkit.storage.mapdb.format.BatchEncoder;
+import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.Seal;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import java.io.IOException;
@@ -23,8 +23,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the log to segments: {@link #sync} writes all changes since the previous sync as a single group to the active
- * segment. A new segment is begun when the group does not fit there.
+ * Writes the log to segments: {@link #sync} writes all changes since the previous sync as a single batch to the active
+ * segment. A new segment is begun when the batch does not fit there.
  */
 final class SegmentedLog implements BlockingLog {
     private static final long NONE = -1;
@@ -35,16 +35,16 @@ final class SegmentedLog implements BlockingLog {
     private final RecoveredLog recovered;
     private final Segments segments;
     private final SkippedSegments skipped;
-    private final GroupEncoder encoder;
-    private final GroupBuilder next;
+    private final BatchEncoder encoder;
+    private final BatchBuilder next;
     private Segment active;
 
-    // State after the last written group, and its length.
+    // State after the last written batch, and its length.
     private LogId last;
     private HardState hardState;
     private int lastLength;
 
-    /** Whether {@link #close} is to write an empty group, see {@link #mark}. */
+    /** Whether {@link #close} is to write an empty batch, see {@link #mark}. */
     private boolean isMarkDue;
 
     /** Segments without an entry after this index are still to be deleted, see {@link #compact}. */
@@ -67,14 +67,14 @@ final class SegmentedLog implements BlockingLog {
         this.segments = result.replay().segments();
         this.skipped = new SkippedSegments(segments, context);
         this.active = result.active();
-        this.encoder = new GroupEncoder(
+        this.encoder = new BatchEncoder(
                 recovered.incarnation(),
                 active.header().number(),
                 result.tail(),
                 result.replay().chain());
         this.last = result.replay().last();
         this.hardState = result.replay().hardState();
-        this.next = new GroupBuilder(last, hardState);
+        this.next = new BatchBuilder(last, hardState);
         beginWriting();
         skipped.start();
     }
@@ -127,7 +127,7 @@ final class SegmentedLog implements BlockingLog {
     }
 
     /**
-     * Begins a new segment if the group would not fit into the active one, and checks that it can be written.
+     * Begins a new segment if the batch would not fit into the active one, and checks that it can be written.
      *
      * @throws NoSpaceException if there is no space for a segment, or to overwrite the active one
      */
@@ -145,21 +145,21 @@ final class SegmentedLog implements BlockingLog {
     }
 
     private void fit(HardState state, long entryBytes) throws IOException {
-        long length = GroupFormat.length(state, entryBytes);
+        long length = BatchFormat.length(state, entryBytes);
         if (!files.canOverwrite(length, entryBytes > 0)) {
             throw new NoSpaceException("its file system needs free space even to overwrite files");
         }
         long reserved = entryBytes == 0 ? 0 : files.reserved();
-        if (encoder.tail() + length > active.header().groupsEnd() - reserved) {
+        if (encoder.tail() + length > active.header().batchesEnd() - reserved) {
             beginSegment(length);
         }
     }
 
-    private void beginSegment(long groupBytes) throws IOException {
+    private void beginSegment(long batchBytes) throws IOException {
         ownership.renew();
         Chain end = encoder.last();
         SegmentHeader header = new SegmentHeader(
-                active.header().number() + 1, files.sizeFor(groupBytes), recovered.incarnation(), last, hardState, end);
+                active.header().number() + 1, files.sizeFor(batchBytes), recovered.incarnation(), last, hardState, end);
         Segment created = create(header);
         Seal.write(active.volume(), active.header(), end);
         active = created;
@@ -183,39 +183,39 @@ final class SegmentedLog implements BlockingLog {
         }
     }
 
-    /** Writes the group with one write and one sync. */
+    /** Writes the batch with one write and one sync. */
     @Override
     public void sync() throws IOException {
         if (next.isEmpty()) {
             return;
         }
-        int length = Math.toIntExact(GroupFormat.length(next.hardState(), next.entryBytes()));
-        Group group = next.build();
-        group.check();
-        int offset = write(group, length);
+        int length = Math.toIntExact(BatchFormat.length(next.hardState(), next.entryBytes()));
+        Batch batch = next.build();
+        batch.check();
+        int offset = write(batch, length);
         lastLength = length;
         isMarkDue = true;
-        segments.apply(group, offset);
-        if (group.reset()) {
-            obsoleteUpTo = group.after().index();
+        segments.apply(batch, offset);
+        if (batch.reset()) {
+            obsoleteUpTo = batch.after().index();
             deleteAllObsolete();
         }
     }
 
     /** Returns the offset of the first record in the segment. */
-    private int write(Group group, int length) throws IOException {
+    private int write(Batch batch, int length) throws IOException {
         isMarkDue = false;
         ownership.renew();
         long at = encoder.tail();
-        active.volume().putData(at, encoder.encode(group, length));
+        active.volume().putData(at, encoder.encode(batch, length));
         active.volume().sync();
-        last = group.last();
-        hardState = group.hardState();
-        return Math.toIntExact(at + GroupFormat.headerBytes(hardState));
+        last = batch.last();
+        hardState = batch.hardState();
+        return Math.toIntExact(at + BatchFormat.headerBytes(hardState));
     }
 
     /**
-     * Deletes segments, but none with entries that the next group may replace. Deleting one can take as long as
+     * Deletes segments, but none with entries that the next batch may replace. Deleting one can take as long as
      * hundreds of syncs, so all but the first are left to {@link #preallocate}, with writes in between.
      */
     @Override
@@ -315,13 +315,13 @@ final class SegmentedLog implements BlockingLog {
     }
 
     /**
-     * Ends the log with an empty group, if anything was written and there is room: a group with another one after it is
+     * Ends the log with an empty batch, if anything was written and there is room: a batch with another one after it is
      * known to have been durable, so that damage to it is never taken for a torn write.
      */
     private void mark() throws IOException {
-        Group mark = new Group(last, false, hardState, List.of());
-        int length = (int) GroupFormat.length(hardState, 0);
-        if (isMarkDue && encoder.tail() + length <= active.header().groupsEnd() && files.canOverwrite(length, false)) {
+        Batch mark = new Batch(last, false, hardState, List.of());
+        int length = (int) BatchFormat.length(hardState, 0);
+        if (isMarkDue && encoder.tail() + length <= active.header().batchesEnd() && files.canOverwrite(length, false)) {
             write(mark, length);
         }
     }

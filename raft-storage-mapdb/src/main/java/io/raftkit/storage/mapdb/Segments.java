@@ -3,7 +3,7 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
-import io.raftkit.storage.mapdb.format.Group;
+import io.raftkit.storage.mapdb.format.Batch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * The segments of the log, oldest first, and the entries that each of them holds. Thread-safe: readers plan what to
- * read while groups are written. The lock is never held during I/O.
+ * read while batches are written. The lock is never held during I/O.
  *
  * <p>Invariant: the entries of a segment follow those of the segment before it without a gap: {@code
  * next.floor().index() == lastIndex()}.
@@ -24,7 +24,7 @@ final class Segments {
 
     private boolean isClosed;
 
-    /** Adds the segment to which the next groups are written. */
+    /** Adds the segment to which the next batches are written. */
     synchronized void add(Segment segment) {
         if (!segments.isEmpty()) {
             active().index().trim();
@@ -42,20 +42,20 @@ final class Segments {
     }
 
     /**
-     * Adds a group that was written to the active segment.
+     * Adds a batch that was written to the active segment.
      *
      * @param offset of its first record
      */
-    synchronized void apply(Group group, int offset) {
-        if (group.reset() || group.after().index() < base().index()) {
+    synchronized void apply(Batch batch, int offset) {
+        if (batch.reset() || batch.after().index() < base().index()) {
             lost = 0;
-            segments.forEach(segment -> segment.restart(group.after()));
+            segments.forEach(segment -> segment.restart(batch.after()));
         } else {
-            truncateAfter(group.after());
+            truncateAfter(batch.after());
         }
         Segment active = active();
         int at = offset;
-        for (LogEntry entry : group.entries()) {
+        for (LogEntry entry : batch.entries()) {
             active.index().add(at, entry.sizeBytes());
             at += entry.sizeBytes();
         }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * Finds the entries of a segment. The index has one element for each run: consecutive records, including the ends and
- * headers of groups between them. A run is a single record, or has at most {@value #RUN_BYTES} bytes: a reader skips
+ * headers of batches between them. A run is a single record, or has at most {@value #RUN_BYTES} bytes: a reader skips
  * only few records, and the index is small compared to the log. Not thread-safe.
  *
  * <pre>
@@ -49,7 +49,7 @@ final class SparseIndex {
         }
     }
 
-    /** Adds the next entry. Between its record and the one before are only ends and headers of groups. */
+    /** Adds the next entry. Between its record and the one before are only ends and headers of batches. */
     void add(int offset, int length) {
         int end = offset + length;
         if (used > 0 && !isLastCut && end - runs[used - FIELDS + OFFSET] <= RUN_BYTES) {

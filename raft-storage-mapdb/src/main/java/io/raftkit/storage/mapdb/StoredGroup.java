@@ -7,16 +7,18 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A group: changes of the log that were written and synced together.
+ * A batch: changes of the log that were written and synced together.
  *
  * @param file the segment
- * @param offset of the group's first byte in it
- * @param sequence counts the groups of the whole log from 1
- * @param after the group removes the entries after this one
+ * @param offset of the batch's first byte in it
+ * @param sequence counts the batches of the whole log from 1
+ * @param after the batch removes the entries after this one
  * @param reset whether it also removes all entries up to {@code after}
- * @param hardState term and vote after the group
+ * @param hardState term and vote after the batch
  * @param entries then appended after {@code after}
+ * @deprecated use {@link StoredBatch}
  */
+@Deprecated(since = "0.1.0")
 public record StoredGroup(
         Path file,
         long offset,

@@ -13,7 +13,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeId;
 import io.raftkit.storage.mapdb.files.Identity;
-import io.raftkit.storage.mapdb.format.GroupFormat;
+import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.Place;
 import io.raftkit.storage.mapdb.format.SegmentChecksum;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
@@ -33,11 +33,11 @@ class BitFlipTest {
     @TempDir
     Path directory;
 
-    private final List<StoredGroup> groups = new ArrayList<>();
+    private final List<StoredBatch> batches = new ArrayList<>();
     private final List<LogEntry> entries = new ArrayList<>();
     private Incarnation incarnation = Incarnation.UNKNOWN;
 
-    /** Writes groups of all kinds to more than one segment. */
+    /** Writes batches of all kinds to more than one segment. */
     private Harness write() {
         Harness log = new Harness(directory, SEGMENT_BYTES);
         incarnation = log.recovered().incarnation();
@@ -57,13 +57,13 @@ class BitFlipTest {
             log.loop.runAll();
         }
         log.close();
-        LogInspection.of(directory, groups::add);
+        LogInspection.forEachBatch(directory, batches::add);
         return log;
     }
 
     /** Flips over 100,000 bits, in memory. */
     @Test
-    void aFlippedBitInAGroupOrSegmentHeaderIsDetected() {
+    void aFlippedBitInABatchOrSegmentHeaderIsDetected() {
         Harness log = write();
         long flips = 0;
         for (int i = 0; i < log.segments().size(); i++) {
@@ -77,34 +77,34 @@ class BitFlipTest {
                 flips++;
             }
             long number = i + 1L;
-            for (StoredGroup group :
-                    groups.stream().filter(each -> each.file().equals(file)).toList()) {
-                flips += flipAll(group, number, segment);
+            for (StoredBatch batch :
+                    batches.stream().filter(each -> each.file().equals(file)).toList()) {
+                flips += flipAll(batch, number, segment);
             }
         }
         assertThat(flips).isGreaterThan(100_000);
     }
 
-    private long flipAll(StoredGroup group, long number, byte[] segment) {
-        int offset = (int) group.offset();
+    private long flipAll(StoredBatch batch, long number, byte[] segment) {
+        int offset = (int) batch.offset();
         Bytes intact = Bytes.wrap(segment).slice(offset);
         int length = intact.intAt(Integer.BYTES);
         byte[] bytes = intact.slice(0, length).toByteArray();
         Place place = new Place(new SegmentChecksum(incarnation, number), offset);
         for (int bit = 0; bit < length * Byte.SIZE; bit++) {
             flip(bytes, bit);
-            if (isGroup(Bytes.wrap(bytes), place)) {
-                throw new AssertionError("bit " + bit + " of the group at " + offset + " was flipped and not detected");
+            if (isBatch(Bytes.wrap(bytes), place)) {
+                throw new AssertionError("bit " + bit + " of the batch at " + offset + " was flipped and not detected");
             }
             flip(bytes, bit);
         }
-        assertThat(isGroup(Bytes.wrap(bytes), place)).isTrue();
+        assertThat(isBatch(Bytes.wrap(bytes), place)).isTrue();
         return (long) length * Byte.SIZE;
     }
 
-    private static boolean isGroup(Bytes bytes, Place place) {
+    private static boolean isBatch(Bytes bytes, Place place) {
         try {
-            GroupFormat.decode(bytes, GroupFormat.head(bytes, place), place);
+            BatchFormat.decode(bytes, BatchFormat.head(bytes, place), place);
             return true;
         } catch (CorruptRecordException e) {
             return false;
@@ -144,13 +144,13 @@ class BitFlipTest {
     void aStoreWithAFlippedBitReturnsOnlyWhatWasWritten() {
         Harness log = write();
         Random random = new Random(2);
-        StoredGroup mark = groups.get(groups.size() - 1);
+        StoredBatch mark = batches.get(batches.size() - 1);
         for (int i = 0; i < FLIPS_OF_FILES; i++) {
             Path file = log.segments().get(random.nextInt(log.segments().size()));
             int at = random.nextInt(Harness.tail(file));
             Bytes intact = Harness.bytes(file);
             Harness.overwrite(file, at, (byte) (intact.at(at) ^ 1 << random.nextInt(Byte.SIZE)));
-            // Only damage to the last group, which close() has written, looks like a torn write.
+            // Only damage to the last batch, which close() has written, looks like a torn write.
             boolean isMark = file.equals(mark.file()) && at >= mark.offset();
             assertThat(LogInspection.of(directory).isSound()).isEqualTo(isMark);
             if (isMark) {

@@ -43,7 +43,7 @@ class CrashPointsTest {
 
     /** A write to a file, and the content of the directory before it. */
     private record Point(Map<String, Bytes> before, String file, int offset, Bytes bytes, int state) {
-        boolean isGroup() {
+        boolean isBatch() {
             return file.endsWith(".seg") && !isSeal();
         }
 
@@ -166,7 +166,7 @@ class CrashPointsTest {
         run(store.write(write), after);
     }
 
-    /** Adds the state as soon as the group is durable: the store then prepares the next segment. */
+    /** Adds the state as soon as the batch is durable: the store then prepares the next segment. */
     private void run(CompletionStage<Void> written, State after) {
         written.thenRun(() -> states.add(after));
         loop.runAll();
@@ -239,24 +239,24 @@ class CrashPointsTest {
             int length = point.bytes().length();
             for (int cut = 0; cut < length; cut++) {
                 Map<String, Bytes> image = point.image(0, cut);
-                if (cut % WITH_DRAFT != 0 && point.isGroup()) {
+                if (cut % WITH_DRAFT != 0 && point.isBatch()) {
                     image.remove("segment.tmp"); // opening the log would only delete it, which is slow
                 }
                 assertOpensAs(image, point.state(), point.file() + " cut at " + (point.offset() + cut));
                 opened++;
             }
-            int after = point.isGroup() ? point.state() + 1 : point.state();
+            int after = point.isBatch() ? point.state() + 1 : point.state();
             assertOpensAs(point.image(0, length), Math.min(after, states.size() - 1), point.file() + " whole");
         }
-        // Each group leads to the next state, except the empty one that close() writes if there is room.
-        assertThat(points.stream().filter(Point::isGroup).count()).isBetween(states.size() - 1L, (long) states.size());
+        // Each batch leads to the next state, except the empty one that close() writes if there is room.
+        assertThat(points.stream().filter(Point::isBatch).count()).isBetween(states.size() - 1L, (long) states.size());
         assertThat(opened).isGreaterThan(20_000);
     }
 
     @Test
     void ifAnySectorOfAWriteIsLostTheLogIsInTheStateBeforeIt() {
         int lost = 0;
-        for (Point point : points.stream().filter(Point::isGroup).toList()) {
+        for (Point point : points.stream().filter(Point::isBatch).toList()) {
             int length = point.bytes().length();
             for (int from = 0; from < length; ) {
                 int to = Math.min(length, from + SECTOR - (point.offset() + from) % SECTOR);

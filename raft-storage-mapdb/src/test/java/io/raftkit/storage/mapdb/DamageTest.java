@@ -10,7 +10,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.HardState;
 import io.raftkit.model.NodeId;
-import io.raftkit.storage.mapdb.format.GroupFormat;
+import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import io.raftkit.storage.mapdb.format.Stamp;
 import java.io.IOException;
@@ -29,7 +29,7 @@ class DamageTest {
     Path directory;
 
     @Test
-    void aFlippedByteAnywhereInAnEarlierGroupIsRefused() {
+    void aFlippedByteAnywhereInAnEarlierBatchIsRefused() {
         Harness log = new Harness(directory, 1024);
         log.appendDurably(1, 1, 1);
         Path segment = log.segments().get(0);
@@ -79,7 +79,7 @@ class DamageTest {
     }
 
     @Test
-    void theLastGroupOfAClosedLogIsProtectedToo() {
+    void theLastBatchOfAClosedLogIsProtectedToo() {
         Harness log = new Harness(directory);
         log.appendDurably(1, 1, 2);
         Path segment = log.segments().get(0);
@@ -144,7 +144,7 @@ class DamageTest {
         Map<String, Bytes> complete = Harness.content(directory);
         Harness.overwrite(sealed, seal, new byte[Stamp.BYTES]);
         assertThatThrownBy(log::restart)
-                .as("the next one has groups")
+                .as("the next one has batches")
                 .hasMessageContaining("it is not sealed as it was");
         assertThat(LogInspection.of(directory).isSound()).isFalse();
         Path next = log.segments().get(1);
@@ -238,7 +238,7 @@ class DamageTest {
     }
 
     @Test
-    void otherEntriesOfADamagedGroupCanStillBeRead() {
+    void otherEntriesOfADamagedBatchCanStillBeRead() {
         try (Harness log = new Harness(directory)) {
             log.append(entry(1, 1), entry(1, 2), entry(1, 3));
             log.loop.runAll();
@@ -270,13 +270,13 @@ class DamageTest {
     }
 
     @Test
-    void damageBetweenTwoGroupsAffectsOnlyLaterEntries() {
+    void damageBetweenTwoBatchesAffectsOnlyLaterEntries() {
         try (Harness log = new Harness(directory)) {
             log.appendDurably(1, 1, 1);
             Path segment = log.segments().get(0);
             int start = Harness.tail(segment) - Stamp.BYTES;
             log.appendDurably(1, 2, 3);
-            int end = start + GroupFormat.MIN_BYTES;
+            int end = start + BatchFormat.MIN_BYTES;
             Bytes intact = Harness.bytes(segment);
             int reported = 0;
             for (int bit = start * Byte.SIZE; bit < end * Byte.SIZE; bit++) {

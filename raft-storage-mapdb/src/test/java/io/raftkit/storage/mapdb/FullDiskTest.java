@@ -9,7 +9,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
-import io.raftkit.storage.mapdb.format.GroupFormat;
+import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.Stamp;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -229,7 +229,7 @@ class FullDiskTest {
     @Test
     void aTermIsWrittenWhereEntriesDoNotFit() {
         long entriesEnd = 1024 - Stamp.BYTES - 1024 / 8;
-        long next = GroupFormat.length(HardState.INITIAL, entry(1, 10).sizeBytes());
+        long next = BatchFormat.length(HardState.INITIAL, entry(1, 10).sizeBytes());
         while (Harness.tail(log.segments().get(0)) + next <= entriesEnd) {
             append(1);
         }

@@ -119,7 +119,7 @@ final class Harness implements AutoCloseable {
         return write(null, index, List.of(entries));
     }
 
-    /** Appends each entry in a group of its own, and makes them durable. */
+    /** Appends each entry in a batch of its own, and makes them durable. */
     void appendDurably(long term, long from, long to) {
         for (long index = from; index <= to; index++) {
             append(entry(term, index));
@@ -222,7 +222,7 @@ final class Harness implements AutoCloseable {
         }
     }
 
-    /** End of the last group in a segment, or of its header. */
+    /** End of the last batch in a segment, or of its header. */
     static int tail(Path segment) {
         Bytes bytes = bytes(segment);
         int end = bytes.length() - Stamp.BYTES; // without the seal

@@ -31,7 +31,7 @@ class LargeSegmentTest {
     private Harness log;
     private final List<LogEntry> written = new ArrayList<>();
 
-    /** Writes small groups, some of them across two pieces, then a group larger than a piece, then small ones. */
+    /** Writes small batches, some of them across two pieces, then a batch larger than a piece, then small ones. */
     @BeforeEach
     void write() {
         log = new Harness(directory, SEGMENT_BYTES);
@@ -45,11 +45,11 @@ class LargeSegmentTest {
 
     private void fill(int upTo, Random random) {
         while (LogEntry.sizeBytes(written) < upTo) {
-            List<LogEntry> group = new ArrayList<>();
+            List<LogEntry> batch = new ArrayList<>();
             for (int i = random.nextInt(20); i >= 0; i--) {
-                group.add(entry(1, next() + group.size(), "x".repeat(random.nextInt(5_000))));
+                batch.add(entry(1, next() + batch.size(), "x".repeat(random.nextInt(5_000))));
             }
-            append(group.toArray(LogEntry[]::new));
+            append(batch.toArray(LogEntry[]::new));
         }
     }
 
@@ -102,7 +102,7 @@ class LargeSegmentTest {
     }
 
     @Test
-    void intactRecordsOfADamagedGroupAreFoundAfterSeveralPieces() {
+    void intactRecordsOfADamagedBatchAreFoundAfterSeveralPieces() {
         Path segment = log.segments().get(0);
         int end = Harness.tail(segment);
         LogEntry lost = entry(1, next(), "y".repeat(Window.BYTES));

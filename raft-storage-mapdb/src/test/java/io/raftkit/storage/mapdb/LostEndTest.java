@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.HardState;
-import io.raftkit.storage.mapdb.format.GroupFormat;
+import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.Stamp;
 import java.nio.file.Path;
 import java.util.Random;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Damage to the last two groups at once. The first of them was durable before the second was written. So this is no
- * torn write, as long as any part of the second group can be recognised.
+ * Damage to the last two batches at once. The first of them was durable before the second was written. So this is no
+ * torn write, as long as any part of the second batch can be recognised.
  */
 class LostEndTest {
     private static final int SECTOR = 512;
@@ -34,14 +34,14 @@ class LostEndTest {
     private Bytes intact = Bytes.EMPTY;
 
     @BeforeEach
-    void writeThreeGroups() {
+    void writeThreeBatches() {
         log = new Harness(directory, 1 << 14);
         segment = log.segments().get(0);
-        group(1, 3);
+        batch(1, 3);
         start = Harness.tail(segment);
-        group(4, 12);
+        batch(4, 12);
         middle = Harness.tail(segment);
-        group(13, 40);
+        batch(13, 40);
         end = Harness.tail(segment);
         log.kill();
         intact = Harness.bytes(segment);
@@ -52,7 +52,7 @@ class LostEndTest {
         log.close();
     }
 
-    private void group(long from, long to) {
+    private void batch(long from, long to) {
         log.write(new HardState(from, null), Long.MAX_VALUE, entries(1, from, to));
         log.loop.runAll();
     }
@@ -81,7 +81,7 @@ class LostEndTest {
     }
 
     @Test
-    void aFlippedBitInEachOfTheLastTwoGroupsIsDamage() {
+    void aFlippedBitInEachOfTheLastTwoBatchesIsDamage() {
         Random random = new Random(3);
         for (int i = 0; i < 300; i++) {
             int first = start + random.nextInt(middle - start);
@@ -101,7 +101,7 @@ class LostEndTest {
     }
 
     @Test
-    void zerosInBothGroupsAreDamageIfOneEndOfTheSecondIsIntact() {
+    void zerosInBothBatchesAreDamageIfOneEndOfTheSecondIsIntact() {
         for (int from = start; from < middle; from += 7) {
             for (int to = middle + 1; to <= end - Stamp.BYTES; to += 61) {
                 Harness.overwrite(segment, from, new byte[to - from]);
@@ -139,11 +139,11 @@ class LostEndTest {
         assertThat(damaged).isGreaterThan(10);
     }
 
-    /** Whether the header of either group, or the end of the second one, is intact. */
+    /** Whether the header of either batch, or the end of the second one, is intact. */
     private boolean hasAnEnd() {
         Bytes now = Harness.bytes(segment);
-        return isSame(now, start, GroupFormat.MIN_BYTES - Stamp.BYTES)
-                || isSame(now, middle, GroupFormat.MIN_BYTES - Stamp.BYTES)
+        return isSame(now, start, BatchFormat.MIN_BYTES - Stamp.BYTES)
+                || isSame(now, middle, BatchFormat.MIN_BYTES - Stamp.BYTES)
                 || isSame(now, end - Stamp.BYTES, Stamp.BYTES);
     }
 
@@ -151,9 +151,9 @@ class LostEndTest {
         return now.slice(from, length).equals(intact.slice(from, length));
     }
 
-    /** A crash during the write of the damaged group would leave the same bytes. */
+    /** A crash during the write of the damaged batch would leave the same bytes. */
     @Test
-    void withoutAnyPartOfTheLastGroupADamagedGroupIsATornWrite() {
+    void withoutAnyPartOfTheLastBatchADamagedBatchIsATornWrite() {
         byte[] gone = new byte[end - middle];
         for (int at = start; at < middle; at++) {
             Harness.overwrite(segment, middle, gone);
@@ -164,7 +164,7 @@ class LostEndTest {
     }
 
     @Test
-    void theLastGroupAloneMayBeTornAnywhere() {
+    void theLastBatchAloneMayBeTornAnywhere() {
         for (int from = middle; from < end; from += 13) {
             Harness.overwrite(segment, from, new byte[end - from]);
             assertCut(12, "torn at " + from);

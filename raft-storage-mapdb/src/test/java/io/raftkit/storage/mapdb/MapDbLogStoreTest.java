@@ -80,7 +80,7 @@ class MapDbLogStoreTest {
     }
 
     @Test
-    void queuedWritesAreOneGroupAndCompleteInOrder() {
+    void queuedWritesAreOneBatchAndCompleteInOrder() {
         try (Harness log = new Harness(directory)) {
             int writes = log.disk.writes();
             int syncs = log.disk.syncs();

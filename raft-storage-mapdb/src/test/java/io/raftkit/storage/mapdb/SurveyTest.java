@@ -126,9 +126,9 @@ class SurveyTest {
         log.close();
         Path segment = log.segments().get(0);
         List<Integer> places = new ArrayList<>();
-        LogInspection.of(directory, group -> {
-            if (group.file().equals(segment)) {
-                places.add((int) group.offset());
+        LogInspection.forEachBatch(directory, batch -> {
+            if (batch.file().equals(segment)) {
+                places.add((int) batch.offset());
             }
         });
         for (int each : List.of(2, 5, 6)) {
@@ -176,6 +176,36 @@ class SurveyTest {
             assertThat(survey().shape().base().index()).isBetween(1L, 12L);
             assertThat(Harness.content(directory)).isEqualTo(before);
         }
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    void theDeprecatedNamesReportTheSameBatches() {
+        try (Harness log = new Harness(directory, 1024)) {
+            log.appendDurably(1, 1, 10);
+            log.write(new HardState(3, NodeId.of("n2")), 8, List.of(entry(3, 9)));
+            log.store().reset(new LogId(3, 20));
+        }
+        List<StoredBatch> batches = new ArrayList<>();
+        List<StoredGroup> groups = new ArrayList<>();
+        LogReport report = LogInspection.forEachBatch(directory, batches::add);
+        assertThat(LogInspection.of(directory, groups::add)).isEqualTo(report);
+        assertThat(batches).anyMatch(StoredBatch::reset);
+        assertThat(groups)
+                .map(group -> new StoredBatch(
+                        group.file(),
+                        group.offset(),
+                        group.sequence(),
+                        group.after(),
+                        group.reset(),
+                        group.hardState(),
+                        group.entries()))
+                .isEqualTo(batches);
+        assertThat(report.segments()).allMatch(segment -> segment.groups() == segment.batches());
+        assertThat(report.segments().stream()
+                        .mapToLong(LogReport.SegmentReport::batches)
+                        .sum())
+                .isEqualTo(batches.size());
     }
 
     @Test

@@ -32,7 +32,7 @@ class TornTailTest {
     private Path segment = Path.of("");
 
     @BeforeEach
-    void writeTwoGroupsAndTearTheSecond() {
+    void writeTwoBatchesAndTearTheSecond() {
         log = new Harness(directory, 1024);
         log.write(BEFORE, Long.MAX_VALUE, entries(1, 1, 3));
         log.loop.runAll();
@@ -46,7 +46,7 @@ class TornTailTest {
     }
 
     @Test
-    void aGroupTornAtAnyByteIsRemovedAndTheLogContinues() {
+    void aBatchTornAtAnyByteIsRemovedAndTheLogContinues() {
         for (int length = start; length < end; length++) {
             tear(length, start);
             log.restart();
@@ -60,7 +60,7 @@ class TornTailTest {
     }
 
     @Test
-    void aGroupWithoutItsStartIsRemoved() {
+    void aBatchWithoutItsStartIsRemoved() {
         for (int from = start + 1; from < end; from++) {
             Harness.restore(directory, complete);
             Harness.overwrite(segment, start, new byte[from - start]);
@@ -71,7 +71,7 @@ class TornTailTest {
     }
 
     @Test
-    void aCompleteGroupIsKept() {
+    void aCompleteBatchIsKept() {
         tear(end, start);
         log.restart();
         assertThat(log.readAll()).containsExactly(entry(1, 1), entry(1, 2), entry(2, 3), entry(2, 4));
@@ -88,9 +88,9 @@ class TornTailTest {
     }
 
     @Test
-    void anOldGroupAfterTheTailIsIgnored() {
-        // Two groups are lost although they were synced. The log continues with a group of the same size and ids as the
-        // first. Then the second one reappears after it.
+    void anOldBatchAfterTheTailIsIgnored() {
+        // Two batches are lost although they were synced. The log continues with a batch of the same size and ids as
+        // the first. Then the second one reappears after it.
         Harness.restore(directory, complete);
         log.restart();
         log.append(entry(4, 5));
@@ -111,7 +111,7 @@ class TornTailTest {
     }
 
     @Test
-    void aGroupAtAnotherOffsetIsIgnored() {
+    void aBatchAtAnotherOffsetIsIgnored() {
         tear(start, start);
         Bytes first = Harness.bytes(segment).slice(SegmentHeader.BYTES, start - SegmentHeader.BYTES);
         Harness.overwrite(segment, start, first.toByteArray());
@@ -122,7 +122,7 @@ class TornTailTest {
 
     @Test
     void oldRecordsUnderANewHeaderAreNotAccepted() {
-        // The header of one group with the records of another one of the same size: the disk has kept old
+        // The header of one batch with the records of another one of the same size: the disk has kept old
         // sectors.
         Harness.restore(directory, complete);
         Bytes old = Harness.bytes(segment);

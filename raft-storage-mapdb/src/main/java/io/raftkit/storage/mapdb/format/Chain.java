@@ -1,13 +1,13 @@
 package io.raftkit.storage.mapdb.format;
 
 /**
- * Identifies a group. Each group names the one before it, so that recovery notices a missing, repeated or misplaced
- * group.
+ * Identifies a batch. Each batch names the one before it, so that recovery notices a missing, repeated or misplaced
+ * batch.
  *
- * @param sequence counts the groups of the whole log from 1; 0 is the start of the log
- * @param checksum of the group
+ * @param sequence counts the batches of the whole log from 1; 0 is the start of the log
+ * @param checksum of the batch
  */
 public record Chain(long sequence, int checksum) {
-    /** The predecessor of the first group. */
+    /** The predecessor of the first batch. */
     public static final Chain START = new Chain(0, 0);
 }

@@ -3,7 +3,7 @@ package io.raftkit.storage.mapdb.format;
 import java.util.zip.CRC32C;
 
 /**
- * The place of a group or stamp: log, segment and offset. Checksums cover the place, so that recovery recognises bytes
+ * The place of a batch or stamp: log, segment and offset. Checksums cover the place, so that recovery recognises bytes
  * that belong to another log, segment or offset.
  */
 public record Place(SegmentChecksum segment, long offset) {

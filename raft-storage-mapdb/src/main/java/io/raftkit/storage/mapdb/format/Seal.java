@@ -11,21 +11,21 @@ import org.mapdb.volume.Volume;
  * <pre>
  *   1  create the next segment, durably
  *   2  write and sync the seal                 after a crash between 1 and 2, recovery writes it
- *   3  write the first group of the next segment
+ *   3  write the first batch of the next segment
  * </pre>
  */
 public final class Seal {
     private Seal() {}
 
-    /** Writes and syncs the seal of a segment. {@code last} is its last group. */
+    /** Writes and syncs the seal of a segment. {@code last} is its last batch. */
     public static void write(Volume volume, SegmentHeader header, Chain last) {
         ByteBuffer stamp = ByteBuffer.allocate(Stamp.BYTES);
         Stamp.put(stamp, Stamp.SEGMENT, place(header).checksum(), last.sequence());
-        volume.putData(header.groupsEnd(), stamp.flip());
+        volume.putData(header.batchesEnd(), stamp.flip());
         volume.sync();
     }
 
-    /** Whether the segment has an intact seal that names {@code last} as its last group. */
+    /** Whether the segment has an intact seal that names {@code last} as its last batch. */
     public static boolean isIntact(Volume volume, SegmentHeader header, Chain last) {
         return Stamp.sequence(read(volume, header), Stamp.SEGMENT, place(header)) == last.sequence();
     }
@@ -37,11 +37,11 @@ public final class Seal {
 
     private static Bytes read(Volume volume, SegmentHeader header) {
         byte[] found = new byte[Stamp.BYTES];
-        volume.getData(header.groupsEnd(), found, 0, found.length);
+        volume.getData(header.batchesEnd(), found, 0, found.length);
         return Bytes.wrap(found);
     }
 
     private static Place place(SegmentHeader header) {
-        return new Place(new SegmentChecksum(header.incarnation(), header.number()), header.groupsEnd());
+        return new Place(new SegmentChecksum(header.incarnation(), header.number()), header.batchesEnd());
     }
 }

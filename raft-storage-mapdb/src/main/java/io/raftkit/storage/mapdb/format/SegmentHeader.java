@@ -18,11 +18,11 @@ import java.util.zip.CRC32C;
  *   0  int    magic       "RKSG"
  *   4  int    format      1
  *   8  int    crc32c      of everything but the magic and itself
- *  12  int    previous    checksum of the last group before, 0 if there was none
+ *  12  int    previous    checksum of the last batch before, 0 if there was none
  *  16  bytes  incarnation 16
  *  32  long   number      of the segment, from 1
  *  40  long   size        of the file, in bytes
- *  48  long   sequence    of the last group before
+ *  48  long   sequence    of the last batch before
  *  56  long   term        of the last entry before
  *  64  long   index       of the last entry before
  *  72  bytes  hard state  see {@link HardStateFormat}
@@ -33,7 +33,7 @@ import java.util.zip.CRC32C;
  * @param incarnation of the log
  * @param base the last entry before the segment
  * @param hardState term and vote when the segment was created
- * @param chain the last group before the segment
+ * @param chain the last batch before the segment
  */
 public record SegmentHeader(
         long number, long size, Incarnation incarnation, LogId base, HardState hardState, Chain chain) {
@@ -42,8 +42,8 @@ public record SegmentHeader(
     private static final int MAGIC = 0x524B5347;
     private static final int CHECKED_FROM = 12;
 
-    /** Maximum end of the last group: the offset of the seal. */
-    public long groupsEnd() {
+    /** Maximum end of the last batch: the offset of the seal. */
+    public long batchesEnd() {
         return size - Stamp.BYTES;
     }
 

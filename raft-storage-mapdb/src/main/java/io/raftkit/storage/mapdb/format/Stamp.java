@@ -5,18 +5,18 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Sixteen bytes at the end of each group and each sealed segment. They name the last group, and their checksum covers
+ * Sixteen bytes at the end of each batch and each sealed segment. They name the last batch, and their checksum covers
  * their offset, so that recovery recognises them without the bytes before. All numbers are big-endian:
  *
  * <pre>
- *   0  int   magic     "RKGE" of a group, "RKSE" of a segment
+ *   0  int   magic     "RKGE" of a batch, "RKSE" of a segment
  *   4  int   crc32c    of its place in the log, and the other fields
- *   8  long  sequence  of the last group
+ *   8  long  sequence  of the last batch
  * </pre>
  */
 public final class Stamp {
     public static final int BYTES = 16;
-    public static final int GROUP = 0x524B4745;
+    public static final int BATCH = 0x524B4745;
     public static final int SEGMENT = 0x524B5345;
     private static final int SEQUENCE_AT = 8;
 

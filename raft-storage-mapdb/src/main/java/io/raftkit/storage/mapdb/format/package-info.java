@@ -1,4 +1,4 @@
-/** Internal: the bytes of a log: segment headers, groups and seals. {@code docs/STORAGE.md} describes them. */
+/** Internal: the bytes of a log: segment headers, batches and seals. {@code docs/STORAGE.md} describes them. */
 @NullMarked
 package io.raftkit.storage.mapdb.format;
 

@@ -2,7 +2,7 @@ package io.raftkit.storage.mapdb.inspection;
 
 import io.raftkit.model.LogId;
 
-/** Descriptions of lost groups. */
+/** Descriptions of lost batches. */
 public final class Loss {
     /** A segment that is followed by another one has no seal. */
     public static final String OF_SEAL = "it is not sealed as it was, though another segment follows";
@@ -10,7 +10,7 @@ public final class Loss {
     private Loss() {}
 
     /**
-     * Groups are lost between {@code last}, the last readable entry, and {@code after}, which the next group follows.
+     * Batches are lost between {@code last}, the last readable entry, and {@code after}, which the next batch follows.
      */
     public static String between(LogId last, LogId after) {
         return after.index() > last.index()

@@ -5,14 +5,14 @@ import io.raftkit.model.LogId;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.LogReport.Damage;
 import io.raftkit.storage.mapdb.LogReport.SegmentReport;
-import io.raftkit.storage.mapdb.StoredGroup;
+import io.raftkit.storage.mapdb.StoredBatch;
 import io.raftkit.storage.mapdb.files.DurableFileVolume;
 import io.raftkit.storage.mapdb.files.Identity;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
+import io.raftkit.storage.mapdb.format.Batch;
+import io.raftkit.storage.mapdb.format.BatchFormat;
+import io.raftkit.storage.mapdb.format.BatchReader;
 import io.raftkit.storage.mapdb.format.Chain;
-import io.raftkit.storage.mapdb.format.Group;
-import io.raftkit.storage.mapdb.format.GroupFormat;
-import io.raftkit.storage.mapdb.format.GroupReader;
 import io.raftkit.storage.mapdb.format.Seal;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import io.raftkit.storage.mapdb.format.Stamp;
@@ -36,7 +36,7 @@ import org.mapdb.volume.Volume;
 public final class Survey {
     private final StoreDirectory directory;
     private final Identity identity;
-    private final Consumer<StoredGroup> visitor;
+    private final Consumer<StoredBatch> visitor;
     private SurveyedLog log = new SurveyedLog();
     private final List<SegmentReport> segments = new ArrayList<>();
     private final List<Damage> damages = new ArrayList<>();
@@ -46,13 +46,13 @@ public final class Survey {
     private Path file = Path.of("");
     private long number;
     private long size;
-    private long groups;
+    private long batches;
     private long entries;
 
     /** Header of the previous segment; null if it cannot be read. */
     private @Nullable SegmentHeader previousHeader;
 
-    public Survey(StoreDirectory directory, Identity identity, Consumer<StoredGroup> visitor) {
+    public Survey(StoreDirectory directory, Identity identity, Consumer<StoredBatch> visitor) {
         this.directory = directory;
         this.identity = identity;
         this.visitor = visitor;
@@ -96,7 +96,7 @@ public final class Survey {
         number = segmentNumber;
         file = directory.segment(number);
         size = Files.size(file);
-        groups = 0;
+        batches = 0;
         entries = 0;
         long used = 0;
         if (size < SegmentHeader.BYTES) {
@@ -116,7 +116,7 @@ public final class Survey {
                 volume.close();
             }
         }
-        segments.add(new SegmentReport(file, size, used, groups, entries));
+        segments.add(new SegmentReport(file, size, used, batches, entries));
     }
 
     private Volume open() throws IOException {
@@ -155,12 +155,12 @@ public final class Survey {
             log.start(header.base(), header.chain(), header.hardState());
         } else if (!log.isFollowedBy(header.chain())) {
             damages.add(new Damage(previous, previousEnd, Loss.between(log.last(), header.base())));
-            log.jump(header.base(), header.chain(), header.hardState(), GroupReader.Salvage.NOTHING);
+            log.jump(header.base(), header.chain(), header.hardState(), BatchReader.Salvage.NOTHING);
         }
     }
 
     /**
-     * All segments but the active one must be sealed. The previous one may be unsealed if the active one has no group.
+     * All segments but the active one must be sealed. The previous one may be unsealed if the active one has no batch.
      */
     private void checkSeals(Volume volume, @Nullable SegmentHeader header, boolean isActive, boolean isEmpty)
             throws IOException {
@@ -170,7 +170,7 @@ public final class Survey {
                 && header.number() == previous.number() + 1
                 && !(isActive && isEmpty)
                 && !isSealed(previous, header.chain())) {
-            damages.add(new Damage(directory.segment(previous.number()), previous.groupsEnd(), Loss.OF_SEAL));
+            damages.add(new Damage(directory.segment(previous.number()), previous.batchesEnd(), Loss.OF_SEAL));
         }
         previousHeader = header != null && size == header.size() ? header : null;
         Path next = directory.segment(number + 1);
@@ -193,24 +193,24 @@ public final class Survey {
         }
     }
 
-    /** Reads all groups of the segment, and returns the end of the last one. */
+    /** Reads all batches of the segment, and returns the end of the last one. */
     private long scan(Volume volume, boolean isActive) {
         Window window = Window.of(volume, size - Stamp.BYTES);
-        GroupReader reader = new GroupReader(window, identity.incarnation(), number);
+        BatchReader reader = new BatchReader(window, identity.incarnation(), number);
         long at = SegmentHeader.BYTES;
         for (long next = at; next >= 0; ) {
-            Optional<GroupFormat.Link> link = reader.at(at);
+            Optional<BatchFormat.Link> link = reader.at(at);
             if (link.isEmpty()) {
                 next = reader.next(at + 1);
-                // A running node may have written the group since the window was read.
+                // A running node may have written the batch since the window was read.
                 link = reader.afresh(at);
             }
             if (link.isPresent()) {
-                take(link.get(), at, at, GroupReader.Salvage.NOTHING);
+                take(link.get(), at, at, BatchReader.Salvage.NOTHING);
                 at += link.get().length();
                 next = at;
             } else if (next >= 0) {
-                GroupFormat.Link behind = reader.at(next).orElseThrow();
+                BatchFormat.Link behind = reader.at(next).orElseThrow();
                 take(behind, next, at, reader.salvage(at, next));
                 at = next + behind.length();
             }
@@ -221,8 +221,8 @@ public final class Survey {
         return at;
     }
 
-    /** Checks the bytes after the last readable group of the log. */
-    private void end(GroupReader reader, long at) {
+    /** Checks the bytes after the last readable batch of the log. */
+    private void end(BatchReader reader, long at) {
         long dirty = reader.lastNonZero(at);
         Chain chain = log.chain();
         Optional<LogId> lost = chain == null ? Optional.empty() : reader.durableBehind(at, dirty, chain, log.last());
@@ -235,27 +235,27 @@ public final class Survey {
         }
     }
 
-    /** Adds the next readable group, at offset {@code at}. The bytes from {@code from} to there are unreadable. */
-    private void take(GroupFormat.Link link, long at, long from, GroupReader.Salvage salvage) {
-        Group group = link.group();
+    /** Adds the next readable batch, at offset {@code at}. The bytes from {@code from} to there are unreadable. */
+    private void take(BatchFormat.Link link, long at, long from, BatchReader.Salvage salvage) {
+        Batch batch = link.batch();
         if (!log.isStarted()) {
-            log.start(group.after(), link.previous(), group.hardState());
+            log.start(batch.after(), link.previous(), batch.hardState());
         }
         if (!log.isAhead(link.chain())) {
-            damage(at, "group " + link.chain().sequence() + " does not belong here");
+            damage(at, "batch " + link.chain().sequence() + " does not belong here");
             return;
         }
         if (!log.isFollowedBy(link.previous())) {
-            damage(from, Loss.between(log.last(), group.after()));
-            log.jump(group.after(), link.previous(), group.hardState(), salvage);
+            damage(from, Loss.between(log.last(), batch.after()));
+            log.jump(batch.after(), link.previous(), batch.hardState(), salvage);
         } else if (from < at) {
-            damage(from, "there are bytes that belong to no group");
+            damage(from, "there are bytes that belong to no batch");
         }
         log.apply(link);
-        groups++;
-        entries += group.entries().size();
-        visitor.accept(new StoredGroup(
-                file, at, link.chain().sequence(), group.after(), group.reset(), group.hardState(), group.entries()));
+        batches++;
+        entries += batch.entries().size();
+        visitor.accept(new StoredBatch(
+                file, at, link.chain().sequence(), batch.after(), batch.reset(), batch.hardState(), batch.entries()));
     }
 
     private void damage(long offset, String what) {

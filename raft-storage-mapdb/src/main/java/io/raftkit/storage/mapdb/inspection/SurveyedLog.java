@@ -5,10 +5,10 @@ import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.storage.mapdb.LogReport;
+import io.raftkit.storage.mapdb.format.Batch;
+import io.raftkit.storage.mapdb.format.BatchFormat;
+import io.raftkit.storage.mapdb.format.BatchReader;
 import io.raftkit.storage.mapdb.format.Chain;
-import io.raftkit.storage.mapdb.format.Group;
-import io.raftkit.storage.mapdb.format.GroupFormat;
-import io.raftkit.storage.mapdb.format.GroupReader;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -16,12 +16,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the readable groups of a log in which some groups are lost, and determines which entries are lost with them.
+ * Applies the readable batches of a log in which others are lost, and determines which entries are lost with them.
  *
  * <pre>
- *   group 7   8 9 10 @2           readable
- *   group 8   ? ? ?               damaged; only the records of 11 and 13 are intact
- *   group 9   after 13@2 ..       so entry 12 is lost
+ *   batch 7   8 9 10 @2           readable
+ *   batch 8   ? ? ?               damaged; only the records of 11 and 13 are intact
+ *   batch 9   after 13@2 ..       so entry 12 is lost
  * </pre>
  */
 public final class SurveyedLog {
@@ -53,7 +53,7 @@ public final class SurveyedLog {
         return previous.equals(chain);
     }
 
-    /** Whether a group belongs after the last known one. */
+    /** Whether a batch belongs after the last known one. */
     public boolean isAhead(Chain link) {
         return chain == null || link.sequence() > chain.sequence();
     }
@@ -62,14 +62,14 @@ public final class SurveyedLog {
         return last;
     }
 
-    /** The last known group; null before the first. */
+    /** The last known batch; null before the first. */
     @Nullable
     public Chain chain() {
         return chain;
     }
 
-    /** Groups are lost; after them the log ended at {@code end}. */
-    public void jump(LogId end, Chain after, HardState state, GroupReader.Salvage salvage) {
+    /** Batches are lost; after them the log ended at {@code end}. */
+    public void jump(LogId end, Chain after, HardState state, BatchReader.Salvage salvage) {
         // If the log still ends in the same term, no leader has truncated it meanwhile (§5.3).
         boolean isSame = end.term() == last.term() && end.index() >= last.index();
         long known = Math.max(salvage.floor(), base.index());
@@ -89,24 +89,24 @@ public final class SurveyedLog {
         hardState = state;
     }
 
-    /** The last groups of the log are lost. */
-    public void lose(LogId end, GroupReader.Salvage salvage) {
+    /** The last batches of the log are lost. */
+    public void lose(LogId end, BatchReader.Salvage salvage) {
         jump(end, Objects.requireNonNull(chain), hardState, salvage);
     }
 
-    /** Applies the next group, which follows the last known one. */
-    public void apply(GroupFormat.Link link) {
-        Group group = link.group();
-        if (group.reset() || group.after().index() < base.index()) {
-            reset(group.after());
+    /** Applies the next batch, which follows the last known one. */
+    public void apply(BatchFormat.Link link) {
+        Batch batch = link.batch();
+        if (batch.reset() || batch.after().index() < base.index()) {
+            reset(batch.after());
         } else {
-            drop(group.after().index());
+            drop(batch.after().index());
         }
-        last = group.after();
-        group.entries().forEach(this::append);
-        last = group.last();
+        last = batch.after();
+        batch.entries().forEach(this::append);
+        last = batch.last();
         chain = link.chain();
-        hardState = group.hardState();
+        hardState = batch.hardState();
     }
 
     private void reset(LogId at) {

@@ -7,16 +7,15 @@ import java.util.List;
 
 /**
  * Changes of the log that are written and synced together: remove the entries after {@code after}, append others, and
- * set term and vote. After a crash the log has all of them or none. Not to be confused with a Raft group, which has a
- * {@code GroupId}.
+ * set term and vote. After a crash the log has all of them or none.
  *
- * @param after the entry before the first of {@code entries}; the group removes the entries after it
- * @param reset whether the group also removes all entries up to {@code after}, so that the log restarts there
- * @param hardState term and vote after the group
+ * @param after the entry before the first of {@code entries}; the batch removes the entries after it
+ * @param reset whether the batch also removes all entries up to {@code after}, so that the log restarts there
+ * @param hardState term and vote after the batch
  * @param entries consecutive, from {@code after.index() + 1}
  */
-public record Group(LogId after, boolean reset, HardState hardState, List<LogEntry> entries) {
-    /** The end of the log after this group. */
+public record Batch(LogId after, boolean reset, HardState hardState, List<LogEntry> entries) {
+    /** The end of the log after this batch. */
     public LogId last() {
         return entries.isEmpty() ? after : entries.get(entries.size() - 1).id();
     }

@@ -3,16 +3,16 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
-import io.raftkit.storage.mapdb.format.Group;
+import io.raftkit.storage.mapdb.format.Batch;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The next group: the net result of all changes since the last one.
+ * The next batch: the net result of all changes since the last one.
  *
- * <p>Example: append 8 and 9, truncate after 8, append 9' makes one group with 8 and 9'.
+ * <p>Example: append 8 and 9, truncate after 8, append 9' makes one batch with 8 and 9'.
  */
-final class GroupBuilder {
+final class BatchBuilder {
     /** The list of the only append so far, or, if {@link #isOwn}, a list of several. */
     private List<LogEntry> entries = List.of();
 
@@ -25,12 +25,12 @@ final class GroupBuilder {
     private boolean isChanged;
 
     /** Begins with a log that ends at {@code last}. */
-    GroupBuilder(LogId last, HardState hardState) {
+    BatchBuilder(LogId last, HardState hardState) {
         this.after = last;
         this.hardState = hardState;
     }
 
-    /** Whether nothing has changed since the last group. */
+    /** Whether nothing has changed since the last batch. */
     boolean isEmpty() {
         return !isChanged;
     }
@@ -43,7 +43,7 @@ final class GroupBuilder {
         return hardState;
     }
 
-    /** The entry before the first one of the group. */
+    /** The entry before the first one of the batch. */
     LogId after() {
         return after;
     }
@@ -58,7 +58,7 @@ final class GroupBuilder {
         isChanged = true;
     }
 
-    /** Adds entries, of {@code bytes} in all. The list must not change before the group is written. */
+    /** Adds entries, of {@code bytes} in all. The list must not change before the batch is written. */
     void append(List<LogEntry> more, long bytes) {
         if (entries.isEmpty()) {
             entries = more;
@@ -70,14 +70,14 @@ final class GroupBuilder {
         isChanged = true;
     }
 
-    /** Removes the group's entries after {@code index}. */
+    /** Removes the batch's entries after {@code index}. */
     void truncateAfter(long index) {
         own().subList((int) (index - after.index()), entries.size()).clear();
         entryBytes = LogEntry.sizeBytes(entries);
         isChanged = true;
     }
 
-    /** Removes all entries of the group, and those that were written after {@code last}. */
+    /** Removes all entries of the batch, and those that were written after {@code last}. */
     void truncateAfter(LogId last) {
         entries = List.of();
         entryBytes = 0;
@@ -99,14 +99,14 @@ final class GroupBuilder {
         return entries;
     }
 
-    /** Returns the group, and begins the one after it. */
-    Group build() {
-        Group group = new Group(after, isReset, hardState, entries);
-        after = group.last();
+    /** Returns the batch, and begins the one after it. */
+    Batch build() {
+        Batch batch = new Batch(after, isReset, hardState, entries);
+        after = batch.last();
         entries = List.of();
         entryBytes = 0;
         isReset = false;
         isChanged = false;
-        return group;
+        return batch;
     }
 }

@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The encoding of a {@link Group}. All numbers are big-endian:
+ * The encoding of a {@link Batch}. All numbers are big-endian:
  *
  * <pre>
  *   0  int    magic      "RKGP"
- *   4  int    length     of the whole group, in bytes
+ *   4  int    length     of the whole batch, in bytes
  *   8  int    crc32c     of the place, the header without its checksums, and length and checksum of each record
- *  12  int    previous   checksum of the group before it, 0 for the first of all
- *  16  long   sequence   counts the groups of the whole log from 1
+ *  12  int    previous   checksum of the batch before it, 0 for the first of all
+ *  16  long   sequence   counts the batches of the whole log from 1
  *  24  byte   flags      bit 0: reset
  *  25  int    entries    how many
  *  29  long   term       of the entry before the first of these
@@ -29,10 +29,10 @@ import java.util.zip.CRC32C;
  *      bytes  end        see {@link Stamp}
  * </pre>
  *
- * <p>Each record has a checksum of its own, and the checksum of the group covers only those. Header and end have their
- * own checksums too: if either is intact, a group was written here, and the one before it was durable.
+ * <p>Each record has a checksum of its own, and the checksum of the batch covers only those. Header and end have their
+ * own checksums too: if either is intact, a batch was written here, and the one before it was durable.
  */
-public final class GroupFormat {
+public final class BatchFormat {
     public static final int MAGIC = 0x524B4750;
 
     /** Offset of the index of the entry before the first. */
@@ -43,7 +43,7 @@ public final class GroupFormat {
     /** Offset of the length of the vote. */
     public static final int VOTE_LENGTH_AT = HARD_STATE_AT + HardStateFormat.MIN_BYTES - 1;
 
-    /** Length of a group without vote and entries. */
+    /** Length of a batch without vote and entries. */
     public static final int MIN_BYTES = HARD_STATE_AT + HardStateFormat.MIN_BYTES + Integer.BYTES + Stamp.BYTES;
 
     /** Length of the longest header. */
@@ -54,17 +54,17 @@ public final class GroupFormat {
 
     public static final int CHECKED_FROM = 12;
 
-    /** The group's checksum covers this many bytes of each record: its length and checksum. */
+    /** The batch's checksum covers this many bytes of each record: its length and checksum. */
     public static final int RECORD_DIGEST = 8;
 
     public static final byte RESET = 1;
 
-    private GroupFormat() {}
+    private BatchFormat() {}
 
     /**
-     * The header of a group.
+     * The header of a batch.
      *
-     * @param length of the whole group, in bytes
+     * @param length of the whole batch, in bytes
      * @param headerBytes length of the header
      * @param after the entry before the first
      * @param entries number of entries
@@ -78,21 +78,21 @@ public final class GroupFormat {
             LogId after,
             int entries,
             HardState hardState) {
-        /** The end of the log after this group. The term is an upper bound: the header does not have the exact one. */
+        /** The end of the log after this batch. The term is an upper bound: the header does not have the exact one. */
         public LogId end() {
             return entries == 0 ? after : new LogId(hardState.term(), after.index() + entries);
         }
     }
 
-    /** A decoded group, its identity, and that of the group before it. */
-    public record Link(Group group, int length, Chain previous, Chain chain) {
+    /** A decoded batch, its identity, and that of the batch before it. */
+    public record Link(Batch batch, int length, Chain previous, Chain chain) {
         /** Length of the header. */
         public int headerBytes() {
-            return GroupFormat.headerBytes(group.hardState());
+            return BatchFormat.headerBytes(batch.hardState());
         }
     }
 
-    /** Length of an encoded group with entries of {@code entryBytes} in all. */
+    /** Length of an encoded batch with entries of {@code entryBytes} in all. */
     public static long length(HardState hardState, long entryBytes) {
         return headerBytes(hardState) + entryBytes + Stamp.BYTES;
     }
@@ -103,7 +103,7 @@ public final class GroupFormat {
     }
 
     /**
-     * Skips ends and headers of groups, which are not verified.
+     * Skips ends and headers of batches, which are not verified.
      *
      * <p>A record cannot be mistaken for an end: it would begin with a length of more than 1 GiB, the limit of a write.
      *
@@ -111,7 +111,7 @@ public final class GroupFormat {
      */
     public static int nextRecord(Bytes source, int at) {
         int next = at;
-        while (next + MIN_BYTES <= source.length() && source.intAt(next) == Stamp.GROUP) {
+        while (next + MIN_BYTES <= source.length() && source.intAt(next) == Stamp.BATCH) {
             next += MIN_BYTES + (source.at(next + Stamp.BYTES + VOTE_LENGTH_AT) & 0xff);
         }
         return Math.min(next, source.length());
@@ -125,7 +125,7 @@ public final class GroupFormat {
     public static Head head(Bytes source, Place place) throws CorruptRecordException {
         ByteBuffer header = source.asByteBuffer();
         if (header.remaining() < MIN_BYTES || header.getInt() != MAGIC) {
-            throw new CorruptRecordException("no group starts here");
+            throw new CorruptRecordException("no batch starts here");
         }
         try {
             int length = header.getInt();
@@ -152,9 +152,9 @@ public final class GroupFormat {
     }
 
     /**
-     * Decodes a group, which shares the bytes of {@code source}.
+     * Decodes a batch, which shares the bytes of {@code source}.
      *
-     * @param source exactly the group
+     * @param source exactly the batch
      * @param head its header
      * @throws CorruptRecordException if it is damaged
      */
@@ -170,12 +170,12 @@ public final class GroupFormat {
         if ((int) crc.getValue() != head.chain().checksum()) {
             throw new CorruptRecordException("its checksum does not match");
         }
-        if (Stamp.sequence(source.slice(end), Stamp.GROUP, place.plus(end))
+        if (Stamp.sequence(source.slice(end), Stamp.BATCH, place.plus(end))
                 != head.chain().sequence()) {
             throw new CorruptRecordException("its end is not there");
         }
-        Group group = new Group(head.after(), head.reset(), head.hardState(), entries);
-        return new Link(group, source.length(), head.previous(), head.chain());
+        Batch batch = new Batch(head.after(), head.reset(), head.hardState(), entries);
+        return new Link(batch, source.length(), head.previous(), head.chain());
     }
 
     /** Decodes the records, from the header to the end of {@code source}. */

@@ -7,15 +7,15 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The queued writes that one sync makes durable. Not thread-safe; used for one group after the other. */
-final class WriteGroup {
+/** The queued writes that one sync makes durable. Not thread-safe; used for one batch after the other. */
+final class WriteBatch {
     private static final long MAX_BYTES = 8 << 20;
 
     private final List<QueuedWrite> writes = new ArrayList<>();
     private int applied;
     private boolean hasReset;
 
-    /** Begins a group with the first writes of the queue: at most 8 MiB, but at least one write if there is any. */
+    /** Begins a batch with the first writes of the queue: at most 8 MiB, but at least one write if there is any. */
     void takeFrom(Deque<QueuedWrite> queue) {
         long bytes = 0;
         while (!queue.isEmpty() && (writes.isEmpty() || bytes + queue.element().bytes() <= MAX_BYTES)) {
@@ -106,7 +106,7 @@ final class WriteGroup {
         }
     }
 
-    /** Ends the group. */
+    /** Ends the batch. */
     void clear() {
         writes.clear();
         applied = 0;
