@@ -5,6 +5,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.store.NonResumablePartial;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

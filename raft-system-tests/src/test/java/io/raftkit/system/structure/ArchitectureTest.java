@@ -93,6 +93,13 @@ class ArchitectureTest {
     private static final Set<String> RELEASED_LEAKS =
             Set.of("io.raftkit.testkit.files.CrashFileSystem shows io.raftkit.testkit.files.CrashProvider");
 
+    /** The only dependencies against the order of the layers: two types of {@code spi} have their inside in store. */
+    private static final Set<String> USES_OF_STORE = Set.of(
+            "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.DiskWorker",
+            "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.GuardedLog",
+            "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.WriteQueue",
+            "io.raftkit.spi.SnapshotStore uses io.raftkit.store.NonResumablePartial");
+
     private static final Pattern FIRST_PARAGRAPH = Pattern.compile("(?s)/\\*\\*.*?(?:\\n \\*\\n|<p|\\*/)");
 
     private static final Pattern BANNED_NAME = Pattern.compile(
@@ -102,6 +109,7 @@ class ArchitectureTest {
     private static final Layer ERROR = layer("error..", MODEL);
     private static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
     private static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
+    private static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
     private static final Layer SESSION = layer("session..", MODEL, ERROR, SPI);
     private static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION);
     private static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME);
@@ -171,6 +179,7 @@ class ArchitectureTest {
                 ERROR,
                 CONSENSUS,
                 SPI,
+                STORE,
                 SESSION,
                 RUNTIME,
                 API,
@@ -194,8 +203,19 @@ class ArchitectureTest {
         noClasses()
                 .that(layer.within())
                 .should()
-                .dependOnClassesThat(layer.forbidden())
+                .dependOnClassesThat(layer.forbidden().and(not(STORE.within()))) // see the next test
                 .check(OURS);
+    }
+
+    @Test
+    void onlyItsFacadesUseTheStorePackage() {
+        Set<String> uses = OURS.that(not(STORE.within())).stream()
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .filter(use -> STORE.within().test(use.getTargetClass()))
+                .map(use -> use.getOriginClass().getName() + " uses "
+                        + use.getTargetClass().getName())
+                .collect(Collectors.toSet());
+        assertThat(uses).containsExactlyInAnyOrderElementsOf(USES_OF_STORE);
     }
 
     @Test
@@ -211,7 +231,10 @@ class ArchitectureTest {
                 .isEmpty();
     }
 
-    /** Cycles are allowed only between an API package and the internal packages below it, which use its types. */
+    /**
+     * Cycles are allowed only between an API package and the internal packages below it, which use its types, and
+     * through {@link #USES_OF_STORE}.
+     */
     @Test
     void packagesDoNotDependOnEachOtherInCycles() {
         SliceRule rule = slices().assignedFrom(new ByPackage()).should().beFreeOfCycles();
@@ -220,7 +243,7 @@ class ArchitectureTest {
                 rule = rule.ignoreDependency(resideInAPackage(api + ".."), resideInAPackage(api));
             }
         }
-        rule.check(OURS);
+        rule.ignoreDependency(SPI.within(), STORE.within()).check(OURS);
     }
 
     @Test
@@ -263,7 +286,11 @@ class ArchitectureTest {
     @Test
     void modelErrorsConsensusAndPortsUseNoDependencyInjection() {
         noClasses()
-                .that(MODEL.within().or(ERROR.within()).or(CONSENSUS.within()).or(SPI.within()))
+                .that(MODEL.within()
+                        .or(ERROR.within())
+                        .or(CONSENSUS.within())
+                        .or(SPI.within())
+                        .or(STORE.within()))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("dagger..", "jakarta.inject..", "javax.inject.."))
                 .check(ALL);

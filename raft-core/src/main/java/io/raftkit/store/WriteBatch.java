@@ -1,6 +1,10 @@
-package io.raftkit.spi;
+package io.raftkit.store;
 
 import io.raftkit.model.LogEntry;
+import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.DeferredCallbacks;
+import io.raftkit.spi.DiskListener;
+import io.raftkit.spi.NoSpaceException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,20 +1,22 @@
-package io.raftkit.spi;
+package io.raftkit.store;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Snapshot;
+import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.zip.CRC32C;
 
 /** Receives a snapshot by writing it like the node's own. An interrupted transfer leaves nothing to resume. */
-final class NonResumablePartial implements SnapshotStore.Partial {
+public final class NonResumablePartial implements SnapshotStore.Partial {
     private final Snapshot announced;
     private final SnapshotStore.Writer writer;
     private final OutputStream output;
     private final CRC32C crc = new CRC32C();
     private long received;
 
-    NonResumablePartial(Snapshot announced, SnapshotStore.Writer writer) {
+    /** Writes the {@code announced} snapshot to {@code writer}. */
+    public NonResumablePartial(Snapshot announced, SnapshotStore.Writer writer) {
         this.announced = announced;
         this.writer = writer;
         this.output = writer.output();

@@ -1,4 +1,4 @@
-package io.raftkit.spi;
+package io.raftkit.store;
 
 import io.raftkit.model.GroupId;
 import io.raftkit.model.HardState;
@@ -7,6 +7,8 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.NoSpaceException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

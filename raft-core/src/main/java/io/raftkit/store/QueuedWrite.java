@@ -1,17 +1,20 @@
-package io.raftkit.spi;
+package io.raftkit.store;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
+import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.DiskListener;
+import io.raftkit.spi.LogWrite;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write or reset in the queue of a {@link BlockingLogStore}. It is also the future that its caller got, and the
- * callback that completes this future: a write needs no other object.
+ * A write or reset in the {@link WriteQueue}. It is also the future that its caller got, and the callback that
+ * completes this future: a write needs no other object.
  */
 final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
     private static final LogWrite NOTHING = LogWrite.append(List.of());

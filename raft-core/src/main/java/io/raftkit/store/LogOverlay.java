@@ -1,8 +1,11 @@
-package io.raftkit.spi;
+package io.raftkit.store;
 
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogWrite;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +22,7 @@ import java.util.List;
  *   read        1 2 3 4 5 6' 7'
  * </pre>
  *
- * <p>Thread-safe. Its lock is never held during I/O.
+ * <p>Thread-safe. Its monitor guards all fields and is never held during I/O.
  */
 final class LogOverlay {
     private static final int INITIAL_CAPACITY = 64;

@@ -1,4 +1,4 @@
-package io.raftkit.spi;
+package io.raftkit.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,11 @@ import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
+import io.raftkit.spi.BlockingLogStore;
+import io.raftkit.spi.DiskListener;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogWrite;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,17 @@
-package io.raftkit.spi;
+package io.raftkit.store;
 
 import io.raftkit.model.LogId;
+import io.raftkit.spi.DeferredCallbacks;
+import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore.Context;
+import io.raftkit.spi.NoSpaceException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether the disk of a {@link BlockingLogStore} is full: tells the {@link DiskListener}, and schedules the next
- * attempt to write. Thread-safe.
+ * Whether the disk of the log is full: tells the {@link DiskListener}, and schedules the next attempt to write.
+ *
+ * <p>Thread-safe. Its monitor guards what the listener was told, and whether a timer is set.
  */
 final class DiskSpace {
     private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);

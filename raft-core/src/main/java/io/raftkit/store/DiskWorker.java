@@ -1,0 +1,156 @@
+package io.raftkit.store;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.spi.DeferredCallbacks;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogStore.Context;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Decides when the log is worked on, and on which thread: opens it, drains the queue on the disk loop, and closes it.
+ *
+ * <p>Its lock is held while the log opens, changes, syncs or closes, because {@link #close} may be called on any
+ * thread. It also guards the {@link GroupCommit}.
+ */
+public final class DiskWorker {
+    private final ReentrantLock disk = new ReentrantLock();
+
+    private final WriteQueue queue;
+    private final GuardedLog log;
+    private final DeferredCallbacks callbacks;
+    private final GroupCommit commits;
+    private final Preallocation preallocation;
+
+    // Created once: a write should leave little garbage.
+    private final Runnable drain = this::drain;
+    private final Runnable commit;
+    private final Runnable preallocate = this::preallocate;
+
+    /** A worker for a log that is not open yet. Runs {@code callbacks} whenever it has released its lock. */
+    public DiskWorker(WriteQueue queue, GuardedLog log, DeferredCallbacks callbacks) {
+        DiskSpace space = new DiskSpace(callbacks, this::retry);
+        this.queue = queue;
+        this.log = log;
+        this.callbacks = callbacks;
+        this.commits = new GroupCommit(queue, log, space, callbacks);
+        this.preallocation = new Preallocation(space);
+        this.commit = commits::commitNext;
+    }
+
+    /** Opens the log on the calling thread, see {@link LogStore#recover}. Closes a log that cannot be opened. */
+    public RecoveredLog open(Context context) {
+        disk.lock();
+        try {
+            queue.beginOpen();
+            return recover(context);
+        } finally {
+            disk.unlock();
+        }
+    }
+
+    private RecoveredLog recover(Context context) {
+        try {
+            RecoveredLog recovered = log.recover(context);
+            queue.opened(context);
+            return recovered;
+        } catch (IOException | RuntimeException e) {
+            closeAfter(e);
+            throw e instanceof StorageException refused
+                    ? refused
+                    : new StorageException("the log cannot be opened: " + e, e);
+        }
+    }
+
+    private void closeAfter(Exception cause) {
+        queue.beginClose();
+        try {
+            log.close();
+        } catch (IOException | RuntimeException e) {
+            cause.addSuppressed(e);
+        }
+    }
+
+    /** Starts a task on the disk loop if there is work and no task for it. Does not wait for the disk. */
+    public void scheduleDrain() {
+        if (!queue.claimDrain(preallocation.isDue())) {
+            return;
+        }
+        try {
+            queue.context().disk().execute(drain);
+        } catch (RuntimeException e) { // the loop is closed
+            queue.fail(e, List.of());
+            callbacks.run();
+        }
+    }
+
+    private void drain() {
+        try {
+            onDisk(commit);
+            onDisk(preallocate);
+        } finally {
+            queue.endDrain();
+            scheduleDrain();
+        }
+    }
+
+    private void onDisk(Runnable task) {
+        disk.lock();
+        try {
+            if (queue.acceptsWrites()) {
+                task.run();
+            }
+        } catch (RuntimeException | Error e) {
+            queue.fail(e, List.of());
+        } finally {
+            disk.unlock();
+        }
+        callbacks.run();
+    }
+
+    private void preallocate() {
+        if (queue.shortage() == null && !preallocation.hasFailed()) {
+            log.preallocate(preallocation, queue.context());
+        }
+    }
+
+    /** Tries again to write and preallocate. Runs on the disk loop. */
+    private void retry() {
+        preallocation.retry();
+        queue.stopWaitingForSpace();
+        scheduleDrain();
+    }
+
+    /**
+     * Makes the queued writes durable on the calling thread, and closes the log.
+     *
+     * @throws StorageException if a queued write could not be made durable
+     */
+    public void close() {
+        boolean acceptedWrites;
+        disk.lock();
+        try {
+            acceptedWrites = queue.acceptsWrites();
+            if (queue.beginClose()) {
+                commits.commitRest();
+                closeLog();
+            }
+        } finally {
+            disk.unlock();
+        }
+        callbacks.run();
+        if (acceptedWrites && queue.hasFailed()) {
+            throw queue.reason();
+        }
+    }
+
+    private void closeLog() {
+        try {
+            log.close();
+        } catch (IOException | RuntimeException e) {
+            queue.fail(e, List.of());
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.raftkit.store;
+
+import io.raftkit.model.LogId;
+import io.raftkit.spi.DeferredCallbacks;
+import io.raftkit.spi.LogStore.Context;
+import io.raftkit.spi.NoSpaceException;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Makes queued writes durable, a batch at a time: passes them and the queued compaction to the log, syncs once, and
+ * only then completes them.
+ *
+ * <p>Has no lock: the caller holds that of the {@link DiskWorker}, and runs the callbacks after releasing it.
+ */
+final class GroupCommit {
+    private final WriteQueue queue;
+    private final GuardedLog log;
+    private final DiskSpace space;
+    private final DeferredCallbacks callbacks;
+    private final WriteBatch batch = new WriteBatch();
+
+    GroupCommit(WriteQueue queue, GuardedLog log, DiskSpace space, DeferredCallbacks callbacks) {
+        this.queue = queue;
+        this.log = log;
+        this.space = space;
+        this.callbacks = callbacks;
+    }
+
+    /** Makes the next batch durable, as far as there is space for it. Any other exception fails the store. */
+    void commitNext() {
+        queue.fill(batch);
+        try {
+            NoSpaceException missing = log.apply(batch);
+            boolean isCompacted = compact();
+            if (!batch.writes().isEmpty() || isCompacted) {
+                sync();
+            }
+            if (missing != null) {
+                putBack(missing);
+            }
+            if (isCompacted || batch.hasReset()) {
+                space.freed(queue.context());
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            queue.fail(e, batch.writes());
+        } finally {
+            batch.clear();
+        }
+    }
+
+    /** Commits all queued writes. Fails those for which there is no space, instead of waiting for it. */
+    void commitRest() {
+        queue.stopWaitingForSpace();
+        while (!queue.isEmpty()) {
+            commitNext();
+            NoSpaceException missing = queue.shortage();
+            if (missing != null) {
+                queue.fail(missing, List.of());
+            }
+        }
+    }
+
+    /** Passes on the last compaction, if the log has its entry; returns whether it may have freed space. */
+    private boolean compact() throws IOException {
+        LogId upTo = queue.takeCompaction(batch);
+        if (upTo == null) {
+            return false;
+        }
+        try {
+            log.compact(upTo);
+            return true;
+        } catch (NoSpaceException e) {
+            space.notCompacted(queue.context(), upTo, e);
+            return false;
+        }
+    }
+
+    private void sync() throws IOException {
+        Context context = queue.context();
+        long begin = context.disk().nanoTime();
+        log.sync();
+        long nanos = context.disk().nanoTime() - begin;
+        queue.durable(batch);
+        batch.complete(callbacks, context.listener(), nanos);
+    }
+
+    /** Puts writes that found no space back at the front of the queue. They wait, unless others have made progress. */
+    private void putBack(NoSpaceException missing) {
+        boolean isStuck = batch.applied() == 0;
+        queue.putBack(batch, isStuck ? missing : null);
+        if (isStuck) {
+            space.missing(queue.context(), missing);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.raftkit.store;
+
+import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.LogStore.Context;
+import io.raftkit.spi.NoSpaceException;
+import java.io.IOException;
+
+/**
+ * Lets the log prepare space for later writes, one part at a time, see {@link BlockingLog#preallocate}.
+ *
+ * <p>Has no lock: only the disk loop changes the state, and it looks for more work after each change.
+ */
+final class Preallocation {
+    private enum State {
+        /** Nothing to do, as far as is known: the next batch may change that. */
+        DONE,
+        /** There is more to do, also while no write is queued. */
+        DUE,
+        /** It has failed, and waits for {@link Preallocation#retry}. */
+        FAILED
+    }
+
+    private final DiskSpace space;
+    private volatile State state = State.DONE;
+
+    Preallocation(DiskSpace space) {
+        this.space = space;
+    }
+
+    /** Whether there is work, also while no write is queued. Called on any thread. */
+    boolean isDue() {
+        return state == State.DUE;
+    }
+
+    /** Whether the last part has failed, so that the next must wait for {@link #retry}. */
+    boolean hasFailed() {
+        return state == State.FAILED;
+    }
+
+    void retry() {
+        state = State.DUE;
+    }
+
+    /** Does the next part, and reports how much space the disk has. An exception is no failure of the log. */
+    void advance(BlockingLog log, Context context) {
+        State next = State.FAILED;
+        try {
+            next = log.preallocate() ? State.DUE : State.DONE;
+            if (next == State.DONE) {
+                space.available(context, log.runsShort());
+            }
+        } catch (NoSpaceException e) {
+            space.missing(context, e);
+        } catch (IOException | RuntimeException e) {
+            space.postponed(context, e);
+        }
+        state = next;
+    }
+}
