@@ -2,6 +2,7 @@ package io.raftkit.storage.mapdb;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.storage.mapdb.files.Identity;
+import io.raftkit.storage.mapdb.files.RootCause;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.inspection.Survey;
 import java.io.IOException;

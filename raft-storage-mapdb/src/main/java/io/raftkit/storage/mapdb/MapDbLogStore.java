@@ -2,7 +2,6 @@ package io.raftkit.storage.mapdb;
 
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.error.StorageException;
-import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
@@ -10,9 +9,9 @@ import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.storage.mapdb.files.Ownership;
+import io.raftkit.storage.mapdb.files.RootCause;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
-import io.raftkit.storage.mapdb.format.Chain;
-import io.raftkit.storage.mapdb.format.SegmentHeader;
+import io.raftkit.storage.mapdb.log.SegmentedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -98,7 +97,7 @@ public final class MapDbLogStore implements LogStore {
 
     private SegmentedLog openOrSetAside(Context context, Ownership ownership) throws IOException {
         try {
-            return open(context, ownership);
+            return SegmentedLog.open(directory, options, ownership, context);
         } catch (DamagedLogException e) {
             if (options.onDamage() != MapDbOptions.OnDamage.SET_ASIDE) {
                 throw e;
@@ -111,25 +110,8 @@ public final class MapDbLogStore implements LogStore {
                     e.getMessage(),
                     directory.aside(ownership.identity().incarnation()));
             ownership.setAside(context);
-            return open(context, ownership);
+            return SegmentedLog.open(directory, options, ownership, context);
         }
-    }
-
-    private SegmentedLog open(Context context, Ownership ownership) throws IOException {
-        SegmentFiles files = new SegmentFiles(directory, options);
-        if (ownership.isNew()) {
-            SegmentHeader first = new SegmentHeader(
-                    1,
-                    files.sizeFor(0),
-                    ownership.identity().incarnation(),
-                    LogId.ZERO,
-                    HardState.INITIAL,
-                    Chain.START);
-            files.create(first).release();
-            ownership.confirm();
-        }
-        Recovery.Result recovered = new Recovery(directory, files, ownership.identity(), context.stateIndex()).run();
-        return new SegmentedLog(directory, ownership, files, recovered, context);
     }
 
     private static void closeAfter(Exception cause, Ownership ownership) {

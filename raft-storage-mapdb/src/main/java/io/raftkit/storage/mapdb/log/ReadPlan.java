@@ -1,4 +1,4 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;

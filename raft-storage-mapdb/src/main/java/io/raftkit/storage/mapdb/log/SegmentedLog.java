@@ -1,4 +1,4 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.model.GroupId;
 import io.raftkit.model.HardState;
@@ -9,13 +9,14 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NoSpaceException;
+import io.raftkit.storage.mapdb.MapDbOptions;
 import io.raftkit.storage.mapdb.files.DurableFileVolume;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
-import io.raftkit.storage.mapdb.format.Chain;
 import io.raftkit.storage.mapdb.format.Batch;
 import io.raftkit.storage.mapdb.format.BatchEncoder;
 import io.raftkit.storage.mapdb.format.BatchFormat;
+import io.raftkit.storage.mapdb.format.Chain;
 import io.raftkit.storage.mapdb.format.Seal;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the log to segments: {@link #sync} writes all changes since the previous sync as a single batch to the active
  * segment. A new segment is begun when the batch does not fit there.
  */
-final class SegmentedLog implements BlockingLog {
+public final class SegmentedLog implements BlockingLog {
     private static final long NONE = -1;
 
     private final StoreDirectory directory;
@@ -54,7 +55,7 @@ final class SegmentedLog implements BlockingLog {
     private @Nullable Exception failedDeletion;
 
     /** Continues a log that {@link Recovery} has read. */
-    SegmentedLog(
+    private SegmentedLog(
             StoreDirectory directory,
             Ownership ownership,
             SegmentFiles files,
@@ -79,6 +80,30 @@ final class SegmentedLog implements BlockingLog {
         skipped.start();
     }
 
+    /**
+     * Recovers the log in a directory that the caller owns, after creating its first segment if it is new.
+     *
+     * @throws io.raftkit.error.DamagedLogException if durable entries are lost
+     */
+    public static SegmentedLog open(
+            StoreDirectory directory, MapDbOptions options, Ownership ownership, LogStore.Context context)
+            throws IOException {
+        SegmentFiles files = new SegmentFiles(directory, options);
+        if (ownership.isNew()) {
+            SegmentHeader first = new SegmentHeader(
+                    1,
+                    files.sizeFor(0),
+                    ownership.identity().incarnation(),
+                    LogId.ZERO,
+                    HardState.INITIAL,
+                    Chain.START);
+            files.create(first).release();
+            ownership.confirm();
+        }
+        Recovery.Result recovered = new Recovery(directory, files, ownership.identity(), context.stateIndex()).run();
+        return new SegmentedLog(directory, ownership, files, recovered, context);
+    }
+
     /** Everything after the tail is zero, in a new segment as well as after recovery. */
     private void beginWriting() {
         if (active.volume() instanceof DurableFileVolume file) {
@@ -86,7 +111,7 @@ final class SegmentedLog implements BlockingLog {
         }
     }
 
-    /** {@link MapDbLogStore} has opened the log already. */
+    /** {@link #open} has opened the log already. */
     @Override
     public RecoveredLog recover(GroupId group, NodeId self) {
         return recovered;

@@ -1,8 +1,10 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.spi.NoSpaceException;
+import io.raftkit.storage.mapdb.MapDbOptions;
 import io.raftkit.storage.mapdb.files.DirectWriter;
 import io.raftkit.storage.mapdb.files.DurableFileVolume;
+import io.raftkit.storage.mapdb.files.RootCause;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import io.raftkit.storage.mapdb.format.Stamp;

@@ -1,8 +1,9 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
+import io.raftkit.storage.mapdb.files.RootCause;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

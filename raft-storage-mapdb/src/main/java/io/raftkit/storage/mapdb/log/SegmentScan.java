@@ -1,6 +1,7 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.error.DamagedLogException;
+import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.BatchReader;
 import io.raftkit.storage.mapdb.format.SegmentHeader;

@@ -1,4 +1,4 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.model.LogId;
 import io.raftkit.storage.mapdb.format.SegmentHeader;

@@ -1,4 +1,4 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
@@ -7,9 +7,9 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
-import io.raftkit.storage.mapdb.format.Chain;
 import io.raftkit.storage.mapdb.format.Batch;
 import io.raftkit.storage.mapdb.format.BatchFormat;
+import io.raftkit.storage.mapdb.format.Chain;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import org.jspecify.annotations.Nullable;
 

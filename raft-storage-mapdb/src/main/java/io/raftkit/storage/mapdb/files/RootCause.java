@@ -1,11 +1,11 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.files;
 
 /** Finds the root cause of a failure, for messages of one line. */
-final class RootCause {
+public final class RootCause {
     private RootCause() {}
 
     /** The message of the innermost cause, such as "No space left on device". */
-    static String of(Throwable failure) {
+    public static String of(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();

@@ -1,8 +1,8 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.storage.mapdb.SparseIndex.Run;
+import io.raftkit.storage.mapdb.log.SparseIndex.Run;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 

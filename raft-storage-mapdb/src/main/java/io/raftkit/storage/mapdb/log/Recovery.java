@@ -1,8 +1,9 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.log;
 
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.model.CorruptRecordException;
 import io.raftkit.model.LogId;
+import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.files.Identity;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.format.Chain;
