@@ -83,6 +83,8 @@
         <configuration>
           <!-- Many small worlds, each on one thread: nothing for a collector to do beside them. -->
           <argLine>-XX:+UseSerialGC</argLine>
+          <!-- Simulated nodes would log each of their faults. -->
+          <classpathDependencyExcludes>ch.qos.logback:logback-classic</classpathDependencyExcludes>
           <properties>
             <configurationParameters>${test.limits}
               ${test.parallel}</configurationParameters>
@@ -115,6 +117,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>${test.brief.jvm}</argLine>
+          <!-- Servers run with this class path, and must find only their own logback.xml. -->
+          <classpathDependencyExcludes>io.raftkit:raft-bench</classpathDependencyExcludes>
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <raftkit.repository>${settings.localRepository}</raftkit.repository>
