@@ -45,12 +45,12 @@
       junit.jupiter.execution.timeout.thread.mode.default = separate_thread
       junit.jupiter.execution.timeout.threaddump.enabled = true
     </test.limits>
-    <!-- For tests that share nothing and do not depend on real time. -->
+    <!-- Classes of unit tests run side by side in one JVM: they share nothing, and do not depend on real time. -->
     <test.parallel>
       junit.jupiter.execution.parallel.enabled = true
       junit.jupiter.execution.parallel.mode.default = same_thread
       junit.jupiter.execution.parallel.mode.classes.default = concurrent
-      junit.jupiter.execution.parallel.config.strategy = dynamic
+      junit.jupiter.execution.parallel.config.dynamic.factor = 1.5
     </test.parallel>
     <!-- The quick tier leaves out tests with this tag. See the profiles. -->
     <test.excluded>full</test.excluded>
@@ -60,6 +60,7 @@
     <errorprone.argument>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(sources|test-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</errorprone.argument>
     <!-- For tests that end before the optimizing compiler pays off. -->
     <test.brief.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.brief.jvm>
+    <argLine>${test.brief.jvm}</argLine>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -353,7 +354,8 @@
           <trimStackTrace>false</trimStackTrace>
           <excludedGroups>${test.excluded}</excludedGroups>
           <properties>
-            <configurationParameters>${test.limits}</configurationParameters>
+            <configurationParameters>${test.limits}
+              ${test.parallel}</configurationParameters>
           </properties>
         </configuration>
       </plugin>

@@ -14,7 +14,6 @@
 
   <properties>
     <raftkit.module>io.raftkit.examples</raftkit.module>
-    <argLine>${test.brief.jvm}</argLine>
   </properties>
 
   <dependencies>

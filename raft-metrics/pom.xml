@@ -14,7 +14,6 @@
 
   <properties>
     <raftkit.module>io.raftkit.metrics</raftkit.module>
-    <argLine>${test.brief.jvm}</argLine>
   </properties>
 
   <dependencies>

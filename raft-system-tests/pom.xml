@@ -85,10 +85,6 @@
           <argLine>-XX:+UseSerialGC</argLine>
           <!-- Simulated nodes would log each of their faults. -->
           <classpathDependencyExcludes>ch.qos.logback:logback-classic</classpathDependencyExcludes>
-          <properties>
-            <configurationParameters>${test.limits}
-              ${test.parallel}</configurationParameters>
-          </properties>
           <systemPropertyVariables>
             <raftkit.seeds>${raftkit.seeds}</raftkit.seeds>
           </systemPropertyVariables>
@@ -116,7 +112,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${test.brief.jvm}</argLine>
           <!-- Servers run with this class path, and must find only their own logback.xml. -->
           <classpathDependencyExcludes>io.raftkit:raft-bench</classpathDependencyExcludes>
           <systemPropertyVariables>

@@ -49,10 +49,6 @@
         <configuration>
           <!-- Many small worlds, each on one thread: nothing for a collector to do beside them. -->
           <argLine>-XX:+UseSerialGC</argLine>
-          <properties>
-            <configurationParameters>${test.limits}
-              ${test.parallel}</configurationParameters>
-          </properties>
         </configuration>
       </plugin>
     </plugins>

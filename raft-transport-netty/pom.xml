@@ -14,6 +14,7 @@
 
   <properties>
     <raftkit.module>io.raftkit.transport.netty</raftkit.module>
+    <test.parallel/> <!-- LeakRecorder sees the buffers of all tests in its JVM -->
   </properties>
 
   <dependencies>

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.volume.Volume;
@@ -233,6 +234,7 @@ class CrashPointsTest {
     }
 
     @Test
+    @Tag("full")
     void afterACrashAtAnyByteTheLogIsInTheStateBeforeOrAfterTheWrite() {
         int opened = 0;
         for (Point point : points) {

@@ -15,6 +15,8 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>After a power failure the log must be in the state after the last acknowledged write, or after a later one.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class ModelTest {
     private static final int SEEDS = 300;
     private static final int STEPS = 100;

@@ -9,11 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Durable state machines that break one promise each: the contract finds them. */
+@Tag("full")
 class BrokenDurableStatesTest {
     abstract static class OfTallies extends DurableStateMachineContract {
         @Override

@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Snapshot stores that break one promise each: the contract notices, and says which. */
+@Tag("full")
 class BrokenSnapshotStoresTest {
     abstract static class AtFewPlaces extends DirectorySnapshotStoreContract {
         @Override

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.testkit.simulation.Simulation;
 import io.raftkit.testkit.simulation.SimulationReport;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A store that a user has brought runs in the simulation, and what is wrong with it is found there too. */
+@Tag("full")
 class StoresInSimulationTest {
     private static final int SEEDS = 10;
     private static final int MOST_SEEDS = 200;

@@ -15,9 +15,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Breaks a log store or state machine on purpose, and checks that the simulation finds it. */
+@Tag("full")
 class CanaryTest {
     private static final int MAX_SEEDS = 2_000;
 

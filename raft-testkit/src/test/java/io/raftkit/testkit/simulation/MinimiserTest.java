@@ -15,10 +15,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The minimiser keeps only the faults that a run needs to fail. */
+@Tag("full")
 class MinimiserTest {
     private static final Pattern KEPT = Pattern.compile("-Draftkit\\.only=(\\S+)");
 

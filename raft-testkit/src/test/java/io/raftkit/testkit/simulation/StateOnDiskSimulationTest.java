@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
  * Simulates clusters whose state machine keeps its state on disk. To run other seeds: {@code -Draftkit.from=1000
  * -Draftkit.seeds=100}.
  */
+@Tag("full")
 class StateOnDiskSimulationTest {
     private static final long FROM = Long.getLong("raftkit.from", 0);
     private static final long SEEDS = Long.getLong("raftkit.seeds", 100);
