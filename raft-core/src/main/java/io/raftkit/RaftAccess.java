@@ -1,6 +1,7 @@
 package io.raftkit;
 
 import io.raftkit.error.EventsDroppedException;
+import io.raftkit.machines.Address;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;

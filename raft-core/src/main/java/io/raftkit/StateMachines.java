@@ -1,6 +1,8 @@
 package io.raftkit;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.machines.Address;
+import io.raftkit.machines.Blocks;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.machines.Address;
 import io.raftkit.model.Bytes;
 import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.spi.StateMachine;

@@ -52,6 +52,10 @@ public record SessionResponse(Status status, Bytes result) {
         this(status, Bytes.EMPTY);
     }
 
+    boolean isDone() {
+        return status == Status.DONE;
+    }
+
     /** The encoded form: a byte for the status, then the result. */
     public Bytes encode() {
         if (status == Status.DONE && result.isEmpty()) {

@@ -1,15 +1,17 @@
-package io.raftkit;
+package io.raftkit.session;
 
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
-import io.raftkit.session.SessionRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A command of a {@link Session}. The session's lock guards all mutable fields. */
+/** A command of a {@link ClientSession}. The session's lock guards all mutable fields. */
 final class Command {
     final long sequence;
     final Bytes bytes;
@@ -28,8 +30,7 @@ final class Command {
     boolean isUncertain;
 
     /** The last failure of an attempt that certainly had no effect. */
-    @Nullable
-    RaftException harmless;
+    private @Nullable RaftException harmless;
 
     /** The reason why the command is no longer sent; a Skip request then replaces it. */
     @Nullable
@@ -49,6 +50,35 @@ final class Command {
 
     boolean isInFlight() {
         return attempt != 0;
+    }
+
+    /**
+     * Ends the attempt in flight, which has not decided the command.
+     *
+     * @param failure null if the request is in the log, but was not applied
+     */
+    void attemptFailed(@Nullable Throwable failure) {
+        attempt = 0;
+        if (failure instanceof RaftException e
+                && (e.retry() == RaftException.Retry.SAFE || e instanceof InvalidRequestException)) {
+            harmless = e;
+        } else if (failure != null) {
+            isUncertain = true;
+        }
+        if (failure instanceof RaftException refused && refused.retry() == RaftException.Retry.NEVER) {
+            refusal = refused;
+        }
+    }
+
+    /** Withdraws the command if no attempt can have had an effect, and returns the reason for its failure. */
+    Optional<RaftException> withdraw() {
+        if (isDecided || isInFlight() || isUncertain) {
+            return Optional.empty();
+        }
+        if (refusal == null) {
+            refusal = harmless == null ? new NotLeaderException("it was not sent", null) : harmless;
+        }
+        return Optional.of(refusal);
     }
 
     SessionRequest request(long session, long answered) {

@@ -1,20 +1,21 @@
-package io.raftkit;
+package io.raftkit.session;
 
-import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OverloadedException;
-import io.raftkit.error.RaftException;
-import io.raftkit.model.Applied;
+import io.raftkit.machines.Address;
 import io.raftkit.model.ClockReading;
-import io.raftkit.session.SessionRequest;
-import io.raftkit.session.SessionResponse;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Tries to open a session until {@code requestTimeout} has passed. */
-final class SessionOpening {
+/**
+ * Tries to open a session until {@code requestTimeout} has passed.
+ *
+ * @param <S> the session as the application sees it
+ */
+public final class SessionOpening<S> {
     private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration LONGEST_TIMEOUT = Duration.ofHours(1);
     private static final Duration DELAY = Duration.ofMillis(500);
@@ -28,30 +29,34 @@ final class SessionOpening {
     private final SessionLink link;
     private final Duration timeout;
     private final @Nullable Address machine;
+    private final Function<ClientSession, S> facade;
     private final long deadline;
-    private final CompletableFuture<Session> opened = new CompletableFuture<>();
+    private final CompletableFuture<S> opened = new CompletableFuture<>();
     private final AtomicInteger attempts = new AtomicInteger();
 
-    SessionOpening(RaftAccess access, Duration timeout) {
+    /**
+     * Creates an opening that starts with {@link #begin}.
+     *
+     * @param machine the state machine that gets the commands; null if they have no address
+     * @param facade wraps the session. The caller then holds the opening's own future, so the session is closed if the
+     *     caller has cancelled it.
+     * @throws IllegalArgumentException if the timeout is out of range
+     */
+    public SessionOpening(
+            SessionLink link, Duration timeout, @Nullable Address machine, Function<ClientSession, S> facade) {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("a session's timeout must be 3 s to 1 hour, not " + timeout);
         }
-        this.link = access.sessions();
+        this.link = link;
         this.timeout = timeout;
-        this.machine = access instanceof NamedAccess named ? named.address() : null;
+        this.machine = machine;
+        this.facade = facade;
         this.deadline = link.nanoTime() + link.requestTimeout().toNanos();
     }
 
-    static RaftException stopped() {
-        return new NodeStoppedException("the node of this session has stopped");
-    }
-
-    static boolean isDone(Applied applied) {
-        return SessionResponse.decode(applied.result()).status() == SessionResponse.Status.DONE;
-    }
-
-    CompletableFuture<Session> begin() {
-        Runnable stop = () -> opened.completeExceptionally(stopped());
+    /** Sends the first request. */
+    public CompletableFuture<S> begin() {
+        Runnable stop = () -> opened.completeExceptionally(ClientSession.stopped());
         link.onClose(stop);
         var unused = opened.whenComplete((session, failure) -> link.forget(stop));
         attemptAfter(0);
@@ -66,9 +71,11 @@ final class SessionOpening {
         ClockReading sentAt = link.clocks();
         var unused = link.applyRequest(new SessionRequest.Open((int) timeout.toMillis()).encode())
                 .whenComplete((applied, failure) -> {
-                    if (failure == null && isDone(applied)) {
-                        Session session = new Session(link, timeout, machine, applied.index(), sentAt).begin();
-                        if (!opened.complete(session)) {
+                    if (failure == null
+                            && SessionResponse.decode(applied.result()).isDone()) {
+                        ClientSession session =
+                                new ClientSession(link, timeout, machine, applied.index(), sentAt).begin();
+                        if (!opened.complete(facade.apply(session))) {
                             session.close(); // the caller no longer waits for it
                         }
                     } else if (failure == null) {

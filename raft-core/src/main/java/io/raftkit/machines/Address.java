@@ -1,11 +1,11 @@
-package io.raftkit;
+package io.raftkit.machines;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of one of several {@link StateMachines}, in front of its commands, queries and events:
+ * The name of one of several {@code StateMachines}, in front of its commands, queries and events:
  *
  * <pre>
  *   mark (8 bytes)   length of the name (1 byte)   name in UTF-8   content
@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param header everything before the content
  */
-record Address(Bytes header) {
+public record Address(Bytes header) {
     /** Random, so that no command of an application that has only one state machine begins with it. */
-    static final long MARK = 0x9E5B_D1C7_36A8_F042L;
+    public static final long MARK = 0x9E5B_D1C7_36A8_F042L;
 
     private static final int NAME = Long.BYTES + 1;
     private static final int MAX_NAME_BYTES = 255;
@@ -25,7 +25,7 @@ record Address(Bytes header) {
     private static final byte REFUSED = 0;
     private static final byte APPLIED = 1;
 
-    static Address of(String name) {
+    public static Address of(String name) {
         byte[] encoded = Bytes.utf8(name).toByteArray();
         if (encoded.length == 0 || encoded.length > MAX_NAME_BYTES) {
             throw new IllegalArgumentException(
@@ -41,7 +41,7 @@ record Address(Bytes header) {
     }
 
     /** The address in front of a message; null if it has none. */
-    static @Nullable Address in(Bytes message) {
+    public static @Nullable Address in(Bytes message) {
         if (message.length() < NAME || message.longAt(0) != MARK) {
             return null;
         }
@@ -49,28 +49,28 @@ record Address(Bytes header) {
         return new Address(message.slice(0, Math.min(length, message.length())));
     }
 
-    String name() {
+    public String name() {
         return header.slice(NAME).toUtf8();
     }
 
-    Bytes on(Bytes content) {
+    public Bytes on(Bytes content) {
         return join(header, content);
     }
 
-    Bytes contentOf(Bytes message) {
+    public Bytes contentOf(Bytes message) {
         return message.slice(header.length());
     }
 
-    static Bytes applied(Bytes result) {
+    public static Bytes applied(Bytes result) {
         return join(Bytes.wrap(new byte[] {APPLIED}), result);
     }
 
-    static Bytes refused(String reason) {
+    public static Bytes refused(String reason) {
         return join(Bytes.wrap(new byte[] {REFUSED}), Bytes.utf8(reason));
     }
 
     /** The result of a command that was sent to this address. */
-    Bytes result(Bytes answer) {
+    public Bytes result(Bytes answer) {
         if (answer.isEmpty() || answer.at(0) != APPLIED) {
             throw new InvalidRequestException(
                     answer.isEmpty()

@@ -1,4 +1,4 @@
-package io.raftkit;
+package io.raftkit.session;
 
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;

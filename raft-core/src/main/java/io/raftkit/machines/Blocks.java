@@ -1,4 +1,4 @@
-package io.raftkit;
+package io.raftkit.machines;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -8,18 +8,18 @@ import java.io.OutputStream;
 import java.util.Objects;
 
 /** Embeds a stream of unknown length in another stream: length-prefixed blocks, ended by an empty block. */
-final class Blocks {
+public final class Blocks {
     private static final int MAX_BYTES = 64 << 10;
 
     private Blocks() {}
 
     /** Writes blocks. Closing it writes the empty block and leaves the outer stream open. */
-    static final class Output extends OutputStream {
+    public static final class Output extends OutputStream {
         private final DataOutputStream target;
         private final byte[] block = new byte[MAX_BYTES];
         private int length;
 
-        Output(DataOutputStream target) {
+        public Output(DataOutputStream target) {
             this.target = target;
         }
 
@@ -58,12 +58,12 @@ final class Blocks {
     }
 
     /** Reads the blocks up to their end. Leaves the outer stream open. */
-    static final class Input extends InputStream {
+    public static final class Input extends InputStream {
         private final DataInputStream source;
         private int left;
         private boolean isAtEnd;
 
-        Input(DataInputStream source) {
+        public Input(DataInputStream source) {
             this.source = source;
         }
 

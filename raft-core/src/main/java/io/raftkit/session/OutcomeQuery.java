@@ -1,4 +1,4 @@
-package io.raftkit;
+package io.raftkit.session;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
@@ -8,8 +8,6 @@ import io.raftkit.error.UndecidedException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
-import io.raftkit.session.SessionRequest;
-import io.raftkit.session.SessionResponse;
 import io.raftkit.spi.SessionLink;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * bytes) and the requests of all commands from the first undecided one up to it, each prefixed with its length, because
  * a session applies them in their order.
  */
-final class OutcomeQuery {
+public final class OutcomeQuery {
     private static final Duration DELAY = Duration.ofMillis(100);
     private static final int CLUSTER_BYTES = 2 * Long.BYTES;
 
@@ -43,7 +41,12 @@ final class OutcomeQuery {
      */
     private final AtomicInteger decided = new AtomicInteger();
 
-    OutcomeQuery(SessionLink link, Bytes handle, Duration maxWait) {
+    /**
+     * Creates a query that begins with {@link #ask}.
+     *
+     * @throws IllegalArgumentException if {@code handle} is not a valid handle
+     */
+    public OutcomeQuery(SessionLink link, Bytes handle, Duration maxWait) {
         this.link = link;
         this.requests = decode(handle);
         this.cluster = new ClusterId(new UUID(handle.longAt(0), handle.longAt(Long.BYTES)));
@@ -96,7 +99,8 @@ final class OutcomeQuery {
         return requests;
     }
 
-    CompletableFuture<Bytes> ask() {
+    /** Sends the requests of the handle until the outcome is known, or {@code maxWait} has passed. */
+    public CompletableFuture<Bytes> ask() {
         Runnable stop = () -> fail("because the node or client has stopped");
         link.onClose(stop);
         var unused = answer.whenComplete((result, failure) -> link.forget(stop));

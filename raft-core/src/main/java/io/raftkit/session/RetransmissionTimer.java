@@ -1,4 +1,4 @@
-package io.raftkit;
+package io.raftkit.session;
 
 import java.time.Duration;
 import java.util.function.BiConsumer;
