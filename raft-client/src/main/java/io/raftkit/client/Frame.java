@@ -2,6 +2,7 @@ package io.raftkit.client;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
 import io.raftkit.transport.netty.pipeline.ProtocolViolationException;
@@ -93,6 +94,11 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
     /** A copy of this frame with another request number. */
     Frame numbered(long other) {
         return new Frame(kind, other, value, text, body);
+    }
+
+    /** The result in an {@code ANSWER}, with its index. */
+    Applied applied() {
+        return new Applied(value, body);
     }
 
     private void writeTo(ByteBuffer target) {

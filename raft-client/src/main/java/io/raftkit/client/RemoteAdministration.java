@@ -7,6 +7,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Administers a cluster from another process. Every client may ask for the status of servers. Other requests need the
@@ -16,27 +17,29 @@ import java.util.concurrent.CompletableFuture;
  * ask for the status.
  */
 public final class RemoteAdministration implements Administration {
-    private final RaftClient client;
+    private final Calls calls;
 
-    RemoteAdministration(RaftClient client) {
-        this.client = client;
+    RemoteAdministration(Calls calls) {
+        this.calls = calls;
     }
 
     /** Describes a server. Fails with {@code UnreachableException} at once if it does not run. */
     public CompletableFuture<ServerReport> report(NodeId server) {
-        return client.ask(server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReport.decode(reply.body()));
+        return askOnce(server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReport.decode(reply.body()));
     }
 
     @Override
     public CompletableFuture<NodeStatus> status() {
-        return client.ask(
+        return Question.ask(
+                calls,
                 Frame.request(Kind.STATUS, Bytes.EMPTY),
                 reply -> ServerReport.decode(reply.body()).status());
     }
 
     @Override
     public CompletableFuture<Long> changeMembership(Configuration target, long expectedConfigurationIndex) {
-        return client.ask(new Frame(Kind.MEMBERS, 0, expectedConfigurationIndex, "", target.encode()), Frame::value);
+        return Question.ask(
+                calls, new Frame(Kind.MEMBERS, 0, expectedConfigurationIndex, "", target.encode()), Frame::value);
     }
 
     @Override
@@ -50,12 +53,16 @@ public final class RemoteAdministration implements Administration {
     }
 
     private CompletableFuture<Void> transfer(String target) {
-        return client.ask(new Frame(Kind.TRANSFER, 0, 0, target, Bytes.EMPTY), Frame::value)
+        return Question.ask(calls, new Frame(Kind.TRANSFER, 0, 0, target, Bytes.EMPTY), Frame::value)
                 .thenApply(index -> null);
     }
 
     /** Takes a snapshot on a server, and returns the index of its last entry. See {@code RaftNode.snapshot}. */
     public CompletableFuture<Long> snapshot(NodeId server) {
-        return client.ask(server, Frame.request(Kind.SNAPSHOT, Bytes.EMPTY), Frame::value);
+        return askOnce(server, Frame.request(Kind.SNAPSHOT, Bytes.EMPTY), Frame::value);
+    }
+
+    private <T> CompletableFuture<T> askOnce(NodeId server, Frame request, Function<Frame, T> result) {
+        return new SingleCall<>(calls, request, calls.servers().get(server), result).send();
     }
 }

@@ -1,0 +1,100 @@
+package io.raftkit.client;
+
+import io.raftkit.client.Frame.Kind;
+import io.raftkit.model.Applied;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClockReading;
+import io.raftkit.model.ClusterId;
+import io.raftkit.spi.SessionLink;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** How a session reaches the cluster through a client. Each request is sent once: the session sends it again. */
+final class ClientLink implements SessionLink {
+    private final Calls calls;
+    private final Servers servers;
+    private final ClientOptions options;
+
+    ClientLink(Calls calls) {
+        this.calls = calls;
+        this.servers = calls.servers();
+        this.options = servers.options();
+    }
+
+    @Override
+    public CompletableFuture<Applied> applyRequest(Bytes request) {
+        Frame command = Frame.request(Kind.COMMAND, request);
+        return new SingleCall<>(calls, command, servers.preferred(), Frame::applied).send();
+    }
+
+    @Override
+    public CompletableFuture<Applied> applyRequest(Bytes request, ClusterId only) {
+        Frame command = Frame.request(Kind.COMMAND, request);
+        SingleCall<Applied> call = new SingleCall<>(calls, command, servers.preferred(), Frame::applied) {
+            @Override
+            boolean isCancelled() {
+                return !servers.cluster().equals(only);
+            }
+        };
+        return call.send();
+    }
+
+    @Override
+    public ClusterId cluster() {
+        return servers.cluster();
+    }
+
+    /** The server checks it as well. A command that never fits would block its session. */
+    @Override
+    public void check(Bytes command) {
+        if (command.length() > options.maxPendingBytes() / 2) {
+            throw new IllegalArgumentException("the command has " + command.length()
+                    + " bytes, more than half of maxPendingBytes, " + options.maxPendingBytes());
+        }
+    }
+
+    @Override
+    public long maxPendingBytes() {
+        return options.maxPendingBytes();
+    }
+
+    @Override
+    public Duration requestTimeout() {
+        return options.requestTimeout();
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return false;
+    }
+
+    @Override
+    public long nanoTime() {
+        return servers.nanoTime();
+    }
+
+    @Override
+    public ClockReading clocks() {
+        return new ClockReading(nanoTime(), System.currentTimeMillis());
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        servers.schedule(delay, task);
+    }
+
+    @Override
+    public void scheduleRetry(Duration delay, Runnable task) {
+        servers.schedule(RetriedCall.withJitter(delay.toNanos()), task);
+    }
+
+    @Override
+    public void onClose(Runnable action) {
+        servers.onClose(action);
+    }
+
+    @Override
+    public void forget(Runnable action) {
+        servers.forget(action);
+    }
+}

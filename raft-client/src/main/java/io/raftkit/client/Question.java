@@ -1,0 +1,45 @@
+package io.raftkit.client;
+
+import io.raftkit.error.RaftException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** A request that any server can answer. It is retried until {@code requestTimeout} has passed. */
+final class Question<T> extends RetriedCall {
+    private final Function<Frame, T> result;
+    private final CompletableFuture<T> answer;
+
+    private Question(
+            Calls calls,
+            Frame request,
+            long deadline,
+            int attempt,
+            Function<Frame, T> result,
+            CompletableFuture<T> answer) {
+        super(calls, request, deadline, attempt);
+        this.result = result;
+        this.answer = answer;
+    }
+
+    /** Asks any server, or the leader if the client knows it. */
+    static <T> CompletableFuture<T> ask(Calls calls, Frame request, Function<Frame, T> result) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        new Question<>(calls, request, calls.deadline(), 1, result, answer).send();
+        return answer;
+    }
+
+    @Override
+    RetriedCall again() {
+        return new Question<>(calls, request, deadline, attempt + 1, result, answer);
+    }
+
+    @Override
+    void succeed(Frame reply) {
+        calls.complete(answer, result, reply);
+    }
+
+    @Override
+    void fail(RaftException failure) {
+        answer.completeExceptionally(failure);
+    }
+}
