@@ -3,7 +3,7 @@ package io.raftkit.client;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
-import io.raftkit.transport.netty.pipeline.ProtocolViolationException;
+import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
-import io.raftkit.transport.netty.pipeline.ProtocolViolationException;
+import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -8,8 +8,8 @@ import io.raftkit.codec.Hello;
 import io.raftkit.codec.HelloResponse;
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.model.Bytes;
-import io.raftkit.transport.netty.pipeline.FrameWriter;
-import io.raftkit.transport.netty.tls.CertificateNames;
+import io.raftkit.transport.netty.wire.CertificateNames;
+import io.raftkit.transport.netty.wire.FrameWriter;
 
 /** The handshake on an accepted connection: reads the hello, and welcomes or refuses the other server. */
 // A failed write closes the connection, and the close listener handles that.

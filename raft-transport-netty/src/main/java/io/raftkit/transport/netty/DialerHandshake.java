@@ -6,9 +6,9 @@ import io.raftkit.codec.HelloResponse;
 import io.raftkit.codec.HelloResponse.Welcome;
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.model.Bytes;
-import io.raftkit.transport.netty.pipeline.FrameWriter;
-import io.raftkit.transport.netty.tls.CertificateNames;
 import io.raftkit.transport.netty.tls.InsecureConnectionException;
+import io.raftkit.transport.netty.wire.CertificateNames;
+import io.raftkit.transport.netty.wire.FrameWriter;
 import java.util.Optional;
 
 /** The handshake on a connection that this server opened: sends the hello, and checks the response. */

@@ -7,10 +7,10 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.util.concurrent.Future;
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.model.Bytes;
-import io.raftkit.transport.netty.pipeline.ConnectionErrorHandler;
-import io.raftkit.transport.netty.pipeline.FrameDecoder;
-import io.raftkit.transport.netty.pipeline.KeepAlive;
-import io.raftkit.transport.netty.pipeline.ProtocolViolationException;
+import io.raftkit.transport.netty.wire.ConnectionErrorHandler;
+import io.raftkit.transport.netty.wire.FrameDecoder;
+import io.raftkit.transport.netty.wire.KeepAlive;
+import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

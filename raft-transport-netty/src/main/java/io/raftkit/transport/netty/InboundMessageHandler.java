@@ -6,7 +6,7 @@ import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.codec.MessageReader;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
-import io.raftkit.transport.netty.pipeline.FrameDecoder;
+import io.raftkit.transport.netty.wire.FrameDecoder;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;

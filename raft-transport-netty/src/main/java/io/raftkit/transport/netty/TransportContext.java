@@ -1,7 +1,7 @@
 package io.raftkit.transport.netty;
 
 import io.raftkit.spi.Transport.Receiver;
-import io.raftkit.transport.netty.pipeline.TransportLog;
+import io.raftkit.transport.netty.wire.TransportLog;
 import java.util.function.Supplier;
 
 /**

@@ -1,7 +1,7 @@
 package io.raftkit.transport.netty;
 
 import io.raftkit.model.NodeId;
-import io.raftkit.transport.netty.pipeline.TransportLog;
+import io.raftkit.transport.netty.wire.TransportLog;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;

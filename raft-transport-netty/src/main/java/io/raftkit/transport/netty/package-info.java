@@ -35,7 +35,7 @@
  * present certificates, and a server whose certificate does not contain its node id is refused. Without TLS only
  * loopback addresses are used, unless the options allow plain text.
  *
- * <p>Subpackages: {@code pipeline} has the handlers that both ends of a connection share, {@code tls} has TLS.
+ * <p>Subpackages: {@code wire} has the handlers that raft-client uses too, {@code tls} has TLS.
  */
 @NullMarked
 package io.raftkit.transport.netty;

@@ -21,7 +21,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
-import io.raftkit.transport.netty.pipeline.TransportLog;
+import io.raftkit.transport.netty.wire.TransportLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -20,7 +20,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.SnapshotId;
 import io.raftkit.spi.Envelope;
-import io.raftkit.transport.netty.pipeline.FrameWriter;
+import io.raftkit.transport.netty.wire.FrameWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package io.raftkit.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.raftkit.transport.netty.pipeline.TransportLog;
+import io.raftkit.transport.netty.wire.TransportLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

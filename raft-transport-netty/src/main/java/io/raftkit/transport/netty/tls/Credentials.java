@@ -1,6 +1,7 @@
 package io.raftkit.transport.netty.tls;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.transport.netty.wire.CertificateNames;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -3,7 +3,7 @@ package io.raftkit.transport.netty.tls;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.PrivateFiles;
-import io.raftkit.transport.netty.pipeline.TransportLog;
+import io.raftkit.transport.netty.wire.TransportLog;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

@@ -6,7 +6,7 @@
  *                                               └ SslHandler ─▶ TlsHandshakeHandler ─▶ the transport's handlers
  * </pre>
  *
- * A certificate is valid for the node ids that it holds as DNS names ({@code CertificateNames}).
+ * A certificate is valid for the node ids that it holds as DNS names ({@code wire.CertificateNames}).
  */
 @NullMarked
 package io.raftkit.transport.netty.tls;

@@ -8,7 +8,7 @@ import io.netty.pkitesting.X509Bundle;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
-import io.raftkit.transport.netty.pipeline.TransportLog;
+import io.raftkit.transport.netty.wire.TransportLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.raftkit.transport.netty.pipeline;
+package io.raftkit.transport.netty.wire;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;

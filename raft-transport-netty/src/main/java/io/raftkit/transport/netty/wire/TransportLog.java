@@ -1,4 +1,4 @@
-package io.raftkit.transport.netty.pipeline;
+package io.raftkit.transport.netty.wire;
 
 import io.raftkit.model.Endpoint;
 import java.util.LinkedHashMap;

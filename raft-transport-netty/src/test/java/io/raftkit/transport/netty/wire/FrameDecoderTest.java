@@ -1,4 +1,4 @@
-package io.raftkit.transport.netty.pipeline;
+package io.raftkit.transport.netty.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;

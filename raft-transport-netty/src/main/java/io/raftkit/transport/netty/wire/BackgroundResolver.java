@@ -1,4 +1,4 @@
-package io.raftkit.transport.netty.pipeline;
+package io.raftkit.transport.netty.wire;
 
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;

@@ -1,4 +1,4 @@
-package io.raftkit.transport.netty.tls;
+package io.raftkit.transport.netty.wire;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
@@ -21,7 +21,7 @@ public final class CertificateNames {
     private CertificateNames() {}
 
     /** The node ids; none if the certificate has no SAN extension, or an invalid one. */
-    static Set<String> of(X509Certificate certificate) {
+    public static Set<String> of(X509Certificate certificate) {
         Set<String> names = new TreeSet<>();
         try {
             Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
@@ -37,7 +37,7 @@ public final class CertificateNames {
     }
 
     /** Remembers the names in the certificate that the other side of {@code channel} has presented. */
-    static void remember(Channel channel, Certificate presented) {
+    public static void remember(Channel channel, Certificate presented) {
         channel.attr(PEER_NAMES).set(presented instanceof X509Certificate certificate ? of(certificate) : Set.of());
     }
 

@@ -1,4 +1,4 @@
-package io.raftkit.transport.netty.pipeline;
+package io.raftkit.transport.netty.wire;
 
 /** The other side violated the protocol; its connection is closed. */
 public class ProtocolViolationException extends Exception {

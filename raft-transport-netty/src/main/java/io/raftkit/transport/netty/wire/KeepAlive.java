@@ -1,4 +1,4 @@
-package io.raftkit.transport.netty.pipeline;
+package io.raftkit.transport.netty.wire;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.timeout.IdleState;
