@@ -65,10 +65,22 @@ class TidyTest {
                 .containsExactly("A.java:2: wider than 120 columns");
         assertThat(complaints("A.java", "\n".repeat(499) + "}\n")).isEmpty();
         assertThat(complaints("A.java", "\n".repeat(500) + "}\n"))
-                .containsExactly("A.java:501: is longer than 500 lines");
+                .containsExactly("A.java:501: is longer than 500 lines: split it by job, do not squeeze it");
         assertThat(complaints("A.java", "// TO" + "DO: later\n"))
                 .containsExactly("A.java:1: unfinished code or a disabled test");
         assertThat(complaints("A.java", "@Dis" + "abled(\"flaky\")\n")).hasSize(1);
+    }
+
+    @Test
+    void messageIsExemptFromTheLimitForFilesAndFromNoOtherRule() {
+        String message = "raft-core/src/main/java/io/raftkit/consensus/Message.java";
+        String tooLong = "\n".repeat(500) + "}\n";
+        assertThat(complaints(message, tooLong)).isEmpty();
+        assertThat(complaints(message, "x".repeat(121) + tooLong))
+                .containsExactly(message + ":1: wider than 120 columns");
+        assertThat(complaints(message.replace("consensus", "codec"), tooLong)).hasSize(1);
+        assertThat(Tidiness.ONE_IDEA)
+                .allSatisfy(file -> assertThat(root().resolve(file)).isRegularFile());
     }
 
     @Test
