@@ -110,9 +110,10 @@ class ArchitectureTest {
     private static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
     private static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
     private static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
-    private static final Layer SESSION = layer("session..", MODEL, ERROR, SPI);
+    private static final Layer MACHINES = layer("machines..", MODEL, ERROR);
+    private static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
     private static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION);
-    private static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME);
+    private static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME);
     private static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API);
     private static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     private static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
@@ -180,6 +181,7 @@ class ArchitectureTest {
                 CONSENSUS,
                 SPI,
                 STORE,
+                MACHINES,
                 SESSION,
                 RUNTIME,
                 API,
