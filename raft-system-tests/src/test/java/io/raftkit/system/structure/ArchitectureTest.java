@@ -75,6 +75,7 @@ class ArchitectureTest {
             "io.raftkit.snapshot",
             "io.raftkit.spi",
             "io.raftkit.storage.mapdb",
+            "io.raftkit.testkit.cluster",
             "io.raftkit.testkit.contract",
             "io.raftkit.testkit.files",
             "io.raftkit.testkit.history",
