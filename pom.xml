@@ -101,6 +101,12 @@
         <artifactId>raft-examples</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency> <!-- io.raftkit.fixtures: state machines and event loops for tests -->
+        <groupId>io.raftkit</groupId>
+        <artifactId>raft-core</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
       <dependency>
         <groupId>com.google.dagger</groupId>
         <artifactId>dagger</artifactId>

@@ -30,6 +30,12 @@
       <artifactId>assertj-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftkit</groupId>
+      <artifactId>raft-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.fixtures.Text;
 import io.raftkit.machines.Address;
 import io.raftkit.model.Bytes;
 import io.raftkit.runtime.VirtualCluster;
@@ -31,7 +32,7 @@ class StateMachinesTest {
     }
 
     private static StateMachines ordersAndStock() {
-        return StateMachines.of("orders", VirtualCluster.text()).and("stock", VirtualCluster.text());
+        return StateMachines.of("orders", new Text()).and("stock", new Text());
     }
 
     private void start(Supplier<StateMachine> machine) {
@@ -109,10 +110,10 @@ class StateMachinesTest {
     /** Members are upgraded one by one; each takes a snapshot, which the older ones must be able to read. */
     @Test
     void anApplicationWithOneStateMachineAddsAnotherAndKeepsItsData() {
-        start(VirtualCluster::text);
+        start(Text::new);
         cluster.text(cluster.leader().propose(Bytes.utf8("old ")));
         Supplier<StateMachine> both =
-                () -> StateMachines.of("orders", VirtualCluster.text()).and("stock", VirtualCluster.text(), 2);
+                () -> StateMachines.of("orders", new Text()).and("stock", new Text(), 2);
 
         upgrade("n1", both, 2);
         cluster.get(cluster.node("n1").snapshot());
@@ -143,7 +144,7 @@ class StateMachinesTest {
         write(session("stock"), "c");
 
         for (String id : IDS) {
-            upgrade(id, () -> StateMachines.of("orders", VirtualCluster.text()), 0);
+            upgrade(id, () -> StateMachines.of("orders", new Text()), 0);
         }
 
         assertThat(read("n1", "orders")).isEqualTo("a");
@@ -161,7 +162,7 @@ class StateMachinesTest {
         all.capture().writeTo(written);
         Bytes snapshot = Bytes.wrap(written.toByteArray());
 
-        StateMachines restored = StateMachines.of("stock", VirtualCluster.text());
+        StateMachines restored = StateMachines.of("stock", new Text());
         restored.restore(snapshot.asInputStream());
         assertThat(restored.query(Bytes.EMPTY).toUtf8()).isEqualTo("b");
         for (int length = Long.BYTES; length < snapshot.length(); length++) {
@@ -177,8 +178,7 @@ class StateMachinesTest {
         for (String name : List.of("", "x".repeat(256))) {
             assertThatThrownBy(() -> cluster.node("n1").machine(name)).isInstanceOf(IllegalArgumentException.class);
         }
-        assertThatThrownBy(() -> ordersAndStock().and("stock", VirtualCluster.text()))
-                .hasMessageContaining("two state machines");
+        assertThatThrownBy(() -> ordersAndStock().and("stock", new Text())).hasMessageContaining("two state machines");
         Bytes cut = Address.of("stock").header().slice(0, 10);
         Stream.of(cut, cut.slice(0, 9))
                 .forEach(command -> cluster.get(cluster.leader().propose(command)));

@@ -103,9 +103,8 @@ class FencedFileIT {
     }
 
     private static void signal(String name, Process process) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                .start()
-                .waitFor();
+        Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start();
+        assertThat(kill.waitFor()).as("the exit code of kill -%s", name).isZero();
     }
 
     private static List<Line> read(Path file) throws IOException {

@@ -8,13 +8,14 @@ import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.NodeId;
+import io.raftkit.testkit.cluster.TestCluster;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tasks of leaders, which run on threads of their own. */
 class LeadershipIT {
-    private static RaftNode node() {
+    private static RaftNode unstartedNode() {
         return RaftNode.builder()
                 .id(NodeId.of("n1"))
                 .members("n1=memory:1")
@@ -29,8 +30,8 @@ class LeadershipIT {
     @Test
     void processStandsAgainAfterAnErrorOfItsTask() throws InterruptedException {
         CountDownLatch terms = new CountDownLatch(2);
-        try (RaftNode node = node().start();
-                Coordination coordination = Coordination.on(node)) {
+        try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine);
+                Coordination coordination = Coordination.on(cluster.leader())) {
             coordination.leadership("a").whileLeading(leadership -> {
                 terms.countDown();
                 throw new AssertionError("a task that fails");
@@ -44,8 +45,8 @@ class LeadershipIT {
     void closingWaitsForTheTaskAlsoOnAnInterruptedThread() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch ended = new CountDownLatch(1);
-        try (RaftNode node = node().start()) {
-            Coordination coordination = Coordination.on(node);
+        try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine)) {
+            Coordination coordination = Coordination.on(cluster.leader());
             coordination.leadership("a").whileLeading(leadership -> {
                 begun.countDown();
                 try {
@@ -66,7 +67,7 @@ class LeadershipIT {
     /** Otherwise only the thread of the candidacy would learn it. */
     @Test
     void noProcessStandsBeforeItsNodeWasStarted() {
-        try (RaftNode node = node();
+        try (RaftNode node = unstartedNode();
                 Coordination coordination = Coordination.on(node)) {
             Leadership leadership = coordination.leadership("a");
             assertThatThrownBy(() -> leadership.whileLeading(held -> {}))

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.StateMachines;
-import io.raftkit.model.Bytes;
-import io.raftkit.spi.StateMachine;
+import io.raftkit.fixtures.Echo;
 import io.raftkit.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,25 +25,7 @@ class ManualTest {
             void write(String data, long token);
         }
 
-        static final class Orders implements StateMachine {
-            @Override
-            public Bytes apply(ApplyContext context, Bytes command) {
-                return command;
-            }
-
-            @Override
-            public Bytes query(Bytes query) {
-                return query;
-            }
-
-            @Override
-            public Capture capture() {
-                return target -> {};
-            }
-
-            @Override
-            public void restore(InputStream source) {}
-        }
+        static final class Orders extends Echo {}
 
         abstract void runNextJob(long token);
 

@@ -2,14 +2,10 @@ package io.raftkit.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.RaftNode;
 import io.raftkit.StateMachines;
 import io.raftkit.client.ClientPort;
 import io.raftkit.client.RaftClient;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
-import io.raftkit.model.NodeId;
+import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
@@ -21,19 +17,13 @@ class OverClientIT {
     @Test
     void locksPassBetweenAClientAndANode() throws Exception {
         String address = "127.0.0.1:" + LoopbackPorts.next();
-        try (RaftNode node = RaftNode.builder()
-                        .id(NodeId.of("n1"))
-                        .members("n1=memory:1")
-                        .stateMachine(StateMachines.of("other", Coordination.stateMachine())
-                                .and("coordination", Coordination.stateMachine()))
-                        .log(new MemoryLogStore())
-                        .snapshots(new MemorySnapshotStore())
-                        .transport(new MemoryNetwork().transport(NodeId.of("n1")))
-                        .build()
-                        .start();
-                ClientPort port = ClientPort.open(node, address);
+        try (TestCluster<?> cluster = TestCluster.start(
+                        1,
+                        () -> StateMachines.of("other", Coordination.stateMachine())
+                                .and("coordination", Coordination.stateMachine()));
+                ClientPort port = ClientPort.open(cluster.leader(), address);
                 RaftClient client = RaftClient.connect("n1=" + address);
-                Coordination here = Coordination.on(node.machine("coordination"));
+                Coordination here = Coordination.on(cluster.leader().machine("coordination"));
                 Coordination there = Coordination.on(client.machine("coordination"))) {
             for (int i = 0; i < 20; i++) {
                 Held first = here.lock("a").acquire(ChronoUnit.FOREVER.getDuration());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;
@@ -28,7 +29,7 @@ class MemoryLogStoreTest {
     private static final NodeId N1 = NodeId.of("n1");
     private static final Incarnation LIFE = new Incarnation(new UUID(1, 2));
 
-    private final QueueLoop disk = new QueueLoop();
+    private final ManualLoop disk = new ManualLoop();
     private final MemoryLogStore store = MemoryLogStore.of(LIFE);
 
     @Test
@@ -196,7 +197,7 @@ class MemoryLogStoreTest {
                     .isInstanceOf(CompletionException.class)
                     .hasCauseInstanceOf(StorageException.class);
         }
-        assertThat(disk.size()).isZero();
+        assertThat(disk.tasks()).isZero();
         assertThat(open().isEmpty()).isTrue();
     }
 

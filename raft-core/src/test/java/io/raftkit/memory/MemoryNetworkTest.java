@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.consensus.Message;
 import io.raftkit.error.TransportException;
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -23,7 +24,7 @@ class MemoryNetworkTest {
     private static final NodeId N1 = NodeId.of("n1");
     private static final NodeId N2 = NodeId.of("n2");
 
-    private final QueueLoop loop = new QueueLoop();
+    private final ManualLoop loop = new ManualLoop();
     private final MemoryNetwork network = new MemoryNetwork(loop);
     private final List<String> received = new ArrayList<>();
     private final List<String> lost = new ArrayList<>();
@@ -133,7 +134,7 @@ class MemoryNetworkTest {
         for (int i = 0; i < bound + 10; i++) {
             one.send(N2, message(i));
         }
-        assertThat(loop.size()).isEqualTo(bound);
+        assertThat(loop.tasks()).isEqualTo(bound);
         loop.runAll();
         one.send(N2, message(-1));
         loop.runAll();

@@ -3,9 +3,8 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.Echo;
 import io.raftkit.model.Bytes;
-import io.raftkit.spi.StateMachine;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -25,7 +24,7 @@ class FailedNodeTest {
     /** The nodes that fail with the next command. */
     private final Set<String> failing = new HashSet<>();
 
-    private final class Machine implements StateMachine {
+    private final class Machine extends Echo {
         private final String id;
 
         Machine(String id) {
@@ -38,21 +37,6 @@ class FailedNodeTest {
                 throw new IllegalStateException("out of luck");
             }
             return command;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return query;
-        }
-
-        @Override
-        public Capture capture() {
-            return target -> {};
-        }
-
-        @Override
-        public void restore(InputStream source) {
-            // There is no state.
         }
     }
 

@@ -3,16 +3,12 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.StateMachine;
 import java.io.InputStream;
-import java.util.SplittableRandom;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -21,28 +17,20 @@ import org.junit.jupiter.api.Test;
 
 /** How a node reacts to exceptions from the state machine and the listener. */
 class FailingUserCodeTest {
-    private static final long SECOND = 1_000_000_000;
-
-    private final VirtualLoop loop = new VirtualLoop();
+    private final VirtualCluster cluster = new VirtualCluster();
     private @Nullable NodeStatus lastReported;
-    private final RaftNode node = RaftNode.builder()
-            .id(NodeId.of("n1"))
-            .members("n1=n1")
-            .stateMachine(new ThrowingStateMachine())
-            .log(new MemoryLogStore())
-            .snapshots(new MemorySnapshotStore())
-            .snapshotPolicy(since -> true)
-            .transport(new MemoryNetwork().transport(NodeId.of("n1")))
-            .listener(new NodeListener() {
-                @Override
-                public void roleChanged(NodeStatus status) {
-                    lastReported = status;
-                    throw new IllegalStateException("exception of the listener");
-                }
-            })
-            .loops(loop)
-            .random(new SplittableRandom(1))
-            .build();
+    private final RaftNode node = cluster.start(
+            "n1",
+            builder -> builder.members("n1=n1")
+                    .stateMachine(new ThrowingStateMachine())
+                    .snapshotPolicy(since -> true)
+                    .listener(new NodeListener() {
+                        @Override
+                        public void roleChanged(NodeStatus status) {
+                            lastReported = status;
+                            throw new IllegalStateException("exception of the listener");
+                        }
+                    }));
 
     /** Throws for the command "throw", for each query and each capture. */
     private static final class ThrowingStateMachine implements StateMachine {
@@ -71,16 +59,15 @@ class FailingUserCodeTest {
     }
 
     private CompletableFuture<Bytes> request(Function<RaftNode, CompletableFuture<Bytes>> operation) {
-        node.start();
-        loop.runFor(5 * SECOND);
+        cluster.pass(Duration.ofSeconds(5));
         CompletableFuture<Bytes> answer = operation.apply(node);
-        loop.runFor(SECOND);
+        cluster.pass(Duration.ofSeconds(1));
         return answer;
     }
 
     @AfterEach
     void close() {
-        node.close();
+        cluster.close();
     }
 
     @Test

@@ -5,20 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.RaftNode;
 import io.raftkit.error.DiskFullException;
 import io.raftkit.error.RaftException;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.NodeListener;
-import io.raftkit.spi.StateMachine;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,8 +28,8 @@ class FullDiskTest {
     private static final long SECOND = 1_000_000_000;
     private static final Bytes COMMAND = Bytes.utf8("command");
 
-    private final VirtualLoop loop = new VirtualLoop();
-    private final MemoryNetwork network = new MemoryNetwork(loop);
+    private final VirtualCluster cluster = new VirtualCluster();
+    private final VirtualLoop loop = cluster.loop;
     private final Map<NodeId, FillableLog> logs = new TreeMap<>();
     private final List<String> events = new ArrayList<>();
     private List<RaftNode> nodes = List.of();
@@ -48,57 +45,30 @@ class FullDiskTest {
         }
     }
 
-    /** Returns each command and query as its result. */
-    private static final class Echo implements StateMachine {
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            return command;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return query;
-        }
-
-        @Override
-        public Capture capture() {
-            return target -> {};
-        }
-
-        @Override
-        public void restore(InputStream source) {}
-    }
-
     private RaftNode start(String id, String... members) {
         FillableLog log = new FillableLog();
         logs.put(NodeId.of(id), log);
-        return RaftNode.builder()
-                .id(NodeId.of(id))
-                .members(members)
-                .stateMachine(new Echo())
-                .log(log)
-                .snapshots(new MemorySnapshotStore())
-                .transport(network.transport(NodeId.of(id)))
-                .listener(new NodeListener() {
-                    @Override
-                    public void diskFull() {
-                        events.add(id + " is full");
-                    }
+        return cluster.start(
+                id,
+                builder -> builder.members(members)
+                        .stateMachine(new Echo())
+                        .log(log)
+                        .listener(new NodeListener() {
+                            @Override
+                            public void diskFull() {
+                                events.add(id + " is full");
+                            }
 
-                    @Override
-                    public void diskHasRoom() {
-                        events.add(id + " has room");
-                    }
+                            @Override
+                            public void diskHasRoom() {
+                                events.add(id + " has room");
+                            }
 
-                    @Override
-                    public void synced(long nanos) {
-                        events.add(id + " synced in " + nanos);
-                    }
-                })
-                .loops(loop)
-                .random(new SplittableRandom(id.hashCode()))
-                .build()
-                .start();
+                            @Override
+                            public void synced(long nanos) {
+                                events.add(id + " synced in " + nanos);
+                            }
+                        }));
     }
 
     private void startAlone() {
@@ -139,7 +109,7 @@ class FullDiskTest {
 
     @AfterEach
     void close() {
-        nodes.forEach(RaftNode::close);
+        cluster.close();
     }
 
     @Test

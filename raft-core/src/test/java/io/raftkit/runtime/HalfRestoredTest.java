@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.error.StorageException;
+import io.raftkit.fixtures.Text;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
@@ -12,7 +13,6 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SnapshotStore;
-import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -32,41 +32,20 @@ class HalfRestoredTest {
     private static final int SIZE = 1000;
 
     private final VirtualCluster cluster = new VirtualCluster();
-    private final Text machine = new Text();
+    private final InterruptedText machine = new InterruptedText();
     private final List<Snapshot> installed = new ArrayList<>();
 
-    /**
-     * Appends commands to a text, which survives a restart of the node. Can call {@code atHalf} once within a restore.
-     */
-    private static final class Text implements StateMachine {
-        private final StringBuilder text = new StringBuilder();
+    /** A text that survives a restart of the node. Can call {@code atHalf} once within a restore. */
+    private static final class InterruptedText extends Text {
         private Runnable atHalf = () -> {};
 
         @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            text.append(command.toUtf8());
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return Bytes.utf8(text.toString());
-        }
-
-        @Override
-        public Capture capture() {
-            Bytes captured = Bytes.utf8(text.toString());
-            return captured::writeTo;
-        }
-
-        @Override
         public void restore(InputStream source) throws IOException {
-            text.setLength(0);
-            text.append(Bytes.wrap(source.readNBytes(SIZE / 2)).toUtf8());
+            replace(Bytes.wrap(source.readNBytes(SIZE / 2)).toUtf8());
             Runnable once = atHalf;
             atHalf = () -> {};
             once.run();
-            text.append(Bytes.wrap(source.readAllBytes()).toUtf8());
+            replace(text() + Bytes.wrap(source.readAllBytes()).toUtf8());
         }
     }
 
@@ -109,8 +88,7 @@ class HalfRestoredTest {
         propose("z");
         cluster.await(() -> cluster.node("n3").status().lastApplied()
                 == cluster.leader().status().lastApplied());
-        assertThat(machine.text.toString())
-                .isEqualTo(cluster.text(cluster.leader().query(Bytes.EMPTY)));
+        assertThat(machine.text()).isEqualTo(cluster.text(cluster.leader().query(Bytes.EMPTY)));
     }
 
     @AfterEach
@@ -128,7 +106,7 @@ class HalfRestoredTest {
         startThird(disk);
         cluster.await(() -> cluster.node("n3").failure().isPresent());
         assertThat(cluster.node("n3").failure().orElseThrow()).hasMessageContaining("restore interrupted");
-        assertThat(machine.text).hasSize(SIZE / 2);
+        assertThat(machine.text()).hasSize(SIZE / 2);
         assertThat(installed).isEmpty();
         cluster.stop("n3");
 

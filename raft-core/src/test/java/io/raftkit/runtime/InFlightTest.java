@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Message;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
@@ -63,7 +64,7 @@ class InFlightTest {
 
     /** Sends one entry in each message, and allows {@code messages} in flight. */
     private Replicator replicator(int messages) {
-        NodeSettings settings = VirtualLoop.settings(RaftConfig.builder()
+        NodeSettings settings = SingleNode.settings(RaftConfig.builder()
                 .maxBatchBytes(64)
                 .maxCommandBytes(16)
                 .maxInFlightBytes((long) messages * HeapBytes.of(entry(1)))

@@ -3,6 +3,9 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.ForwardingLoop;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
@@ -10,9 +13,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver;
-import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,25 +25,10 @@ import org.junit.jupiter.api.Test;
 class LoopOfTransportTest {
     private final VirtualCluster cluster = new VirtualCluster();
 
-    private static final class Failing implements StateMachine {
+    private static final class Failing extends Echo {
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
             throw new IllegalStateException("out of luck");
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return query;
-        }
-
-        @Override
-        public Capture capture() {
-            return target -> {};
-        }
-
-        @Override
-        public void restore(InputStream source) {
-            // There is no state.
         }
     }
 
@@ -50,7 +36,7 @@ class LoopOfTransportTest {
     private record WithLoop(Transport transport, VirtualLoop loop, AtomicBoolean isClosed) implements Transport {
         @Override
         public Optional<EventLoop> openLoop(String name) {
-            return Optional.of(new EventLoop() {
+            return Optional.of(new ForwardingLoop(loop) {
                 @Override
                 public void execute(Runnable task) {
                     schedule(0, task);
@@ -63,16 +49,6 @@ class LoopOfTransportTest {
                             task.run();
                         }
                     });
-                }
-
-                @Override
-                public long nanoTime() {
-                    return loop.nanoTime();
-                }
-
-                @Override
-                public long currentTimeMillis() {
-                    return loop.currentTimeMillis();
                 }
             });
         }

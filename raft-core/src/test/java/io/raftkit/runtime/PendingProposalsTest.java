@@ -7,6 +7,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.ProposalLostException;
 import io.raftkit.error.RaftException;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
@@ -35,7 +36,7 @@ class PendingProposalsTest {
     private static final Bytes DONE = Bytes.utf8("done");
 
     private final VirtualLoop loop = new VirtualLoop();
-    private final NodeSettings settings = VirtualLoop.settings();
+    private final NodeSettings settings = SingleNode.settings();
     private final NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
     private final Lifecycle lifecycle = new Lifecycle(settings, NodeListener.NONE, loop);
     private final PendingProposals proposals = new PendingProposals(

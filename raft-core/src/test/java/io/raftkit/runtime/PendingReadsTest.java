@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftkit.consensus.Input;
 import io.raftkit.error.OverloadedException;
+import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
@@ -16,8 +18,6 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.spi.NodeListener;
-import io.raftkit.spi.StateMachine;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ class PendingReadsTest {
     private static final Bytes QUERY = Bytes.utf8("query");
 
     private final VirtualLoop loop = new VirtualLoop();
-    private final NodeSettings settings = VirtualLoop.settings();
+    private final NodeSettings settings = SingleNode.settings();
     private final NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
     private final Lifecycle lifecycle = new Lifecycle(settings, NodeListener.NONE, loop);
     private final Inbox inbox = new Inbox(loops, lifecycle, settings);
@@ -45,26 +45,6 @@ class PendingReadsTest {
             new Peers(new MemoryNetwork().transport(NodeId.of("n1")), settings),
             new Echo(),
             lifecycle);
-
-    private static final class Echo implements StateMachine {
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            return command;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return query;
-        }
-
-        @Override
-        public Capture capture() {
-            return target -> {};
-        }
-
-        @Override
-        public void restore(InputStream source) {}
-    }
 
     /** Starts a read and hands it to the core. */
     private RequestId start(boolean mayUseLease) {

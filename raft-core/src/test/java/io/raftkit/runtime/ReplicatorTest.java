@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.consensus.Effect;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Incarnation;
@@ -24,7 +25,7 @@ class ReplicatorTest {
     private static final NodeId FAR = NodeId.of("n3");
 
     private final VirtualLoop loop = new VirtualLoop();
-    private final NodeSettings settings = VirtualLoop.settings();
+    private final NodeSettings settings = SingleNode.settings();
     private final Replicator replicator = new Replicator(
             new NodeLog(
                     new MemoryLogStore(),

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.ForwardingLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.EventLoop;
-import io.raftkit.spi.EventLoops;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,11 +28,15 @@ class SlowApplyingTest {
     private final SlowApplyLoop slow = new SlowApplyLoop();
 
     /** The loops of n3, and its apply loop, which can be held up. Its clock can advance within a task. */
-    private final class SlowApplyLoop implements EventLoops, EventLoop {
+    private final class SlowApplyLoop extends ForwardingLoop {
         private final List<Runnable> waiting = new ArrayList<>();
         private boolean isHeldUp;
         private long nanosPerReading;
         private long extraNanos;
+
+        SlowApplyLoop() {
+            super(cluster.loop);
+        }
 
         @Override
         public EventLoop open(String name) {
@@ -64,14 +68,6 @@ class SlowApplyingTest {
             extraNanos += nanosPerReading;
             return cluster.loop.nanoTime() + extraNanos;
         }
-
-        @Override
-        public long currentTimeMillis() {
-            return cluster.loop.currentTimeMillis();
-        }
-
-        @Override
-        public void close() {}
     }
 
     @BeforeEach

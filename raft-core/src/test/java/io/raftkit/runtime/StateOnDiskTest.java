@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
 import io.raftkit.StateMachines;
+import io.raftkit.fixtures.Text;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
@@ -55,12 +56,12 @@ class StateOnDiskTest {
     }
 
     /** Appends commands to a text. */
-    private static final class Text implements DurableStateMachine {
+    private static final class DurableText implements DurableStateMachine {
         private final Disk disk;
         private final List<String> applied = new ArrayList<>();
         private String text;
 
-        Text(Disk disk) {
+        DurableText(Disk disk) {
             this.disk = disk;
             this.text = disk.text;
         }
@@ -123,13 +124,13 @@ class StateOnDiskTest {
         return disks.computeIfAbsent(id, any -> new Disk());
     }
 
-    private Text start(String id, String... members) {
-        Text machine = new Text(disk(id));
+    private DurableText start(String id, String... members) {
+        DurableText machine = new DurableText(disk(id));
         start(id, machine, members);
         return machine;
     }
 
-    private void start(String id, Text machine, String... members) {
+    private void start(String id, DurableText machine, String... members) {
         cluster.start(
                 id,
                 builder -> builder.members(
@@ -166,7 +167,7 @@ class StateOnDiskTest {
         propose("c");
         cluster.stop("n1");
 
-        Text restarted = start("n1", "n1");
+        DurableText restarted = start("n1", "n1");
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(2));
         assertThat(text("n1")).isEqualTo("abc");
         assertThat(restarted.applied).containsExactly("c");
@@ -214,7 +215,7 @@ class StateOnDiskTest {
     void aLeaderCommitsNoStateThatItsOwnLogDoesNotHoldDurably() {
         SlowLog log = new SlowLog();
         config = config.toBuilder().electionTimeout(Duration.ofSeconds(10)).build();
-        Text machine = new Text(disk("n1"));
+        DurableText machine = new DurableText(disk("n1"));
         cluster.start(
                 "n1",
                 builder -> builder.members("n1=memory:n1", "n2=memory:n2", "n3=memory:n3")
@@ -254,7 +255,7 @@ class StateOnDiskTest {
         propose("a", "b", "c");
         cluster.pass(UNTIL_COMMITTED);
 
-        Text behind = start("n3", "n1", "n2", "n3");
+        DurableText behind = start("n3", "n1", "n2", "n3");
         cluster.await(() -> behind.text.equals("abc"));
         assertThat(behind.applied).isEmpty();
         assertThat(disk("n3").text).isEqualTo("abc");
@@ -263,7 +264,7 @@ class StateOnDiskTest {
                 .satisfies(store -> assertThat(store.latest()).isPresent());
         cluster.stop("n3");
 
-        Text again = start("n3", "n1", "n2", "n3");
+        DurableText again = start("n3", "n1", "n2", "n3");
         propose("d");
         cluster.await(() -> again.text.equals("abcd"));
         assertThat(again.applied).containsExactly("d");
@@ -340,7 +341,7 @@ class StateOnDiskTest {
 
     @Test
     void anObjectWithCommandsThatWereNotCommittedIsRefused() {
-        Text machine = start("n1", "n1");
+        DurableText machine = start("n1", "n1");
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(2));
         propose("a");
         cluster.stop("n1");
@@ -439,7 +440,7 @@ class StateOnDiskTest {
 
     @Test
     void aStateOnDiskCannotShareALog() {
-        assertThatThrownBy(() -> StateMachines.of("heap", VirtualCluster.text()).and("disk", new Text(disk("n1"))))
+        assertThatThrownBy(() -> StateMachines.of("heap", new Text()).and("disk", new DurableText(disk("n1"))))
                 .hasMessageContaining("keep all parts of the state in one store");
     }
 
@@ -448,7 +449,7 @@ class StateOnDiskTest {
         assertThatThrownBy(() -> cluster.start(
                         "n1",
                         builder -> builder.members("n1=memory:n1")
-                                .stateMachine(new Text(disk("n1")))
+                                .stateMachine(new DurableText(disk("n1")))
                                 .nonBlocking()))
                 .hasMessageContaining("leave out nonBlocking()");
     }

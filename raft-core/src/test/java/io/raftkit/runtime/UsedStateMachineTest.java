@@ -3,10 +3,9 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -14,38 +13,13 @@ import org.junit.jupiter.api.Test;
 /** A state machine object that is given to a second node, with the state of the first. */
 class UsedStateMachineTest {
     private final VirtualCluster cluster = new VirtualCluster();
-    private final Counter counter = new Counter();
+    private final Counter counter = new EqualCounter();
 
-    /** Counts the commands. */
-    private static final class Counter implements StateMachine {
-        private int count;
-
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            count++;
-            return query(command);
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return Bytes.utf8(Integer.toString(count));
-        }
-
-        @Override
-        public Capture capture() {
-            int captured = count;
-            return target -> target.write(captured);
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            count = source.read();
-        }
-
-        /** All counters are equal: only the object itself tells them apart. */
+    /** All of these are equal: only the object itself tells them apart. */
+    private static final class EqualCounter extends Counter {
         @Override
         public boolean equals(Object other) {
-            return other instanceof Counter;
+            return other instanceof EqualCounter;
         }
 
         @Override
@@ -79,7 +53,7 @@ class UsedStateMachineTest {
         assertThatThrownBy(() -> start(counter))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageStartingWith("n1: the state machine object holds the state of another node");
-        start(new Counter());
+        start(new EqualCounter());
         assertThat(count()).isEqualTo("1");
     }
 

@@ -2,6 +2,8 @@ package io.raftkit.runtime;
 
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
+import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.memory.MemorySnapshotStore;
@@ -15,9 +17,6 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.recovery.Survivor;
 import io.raftkit.spi.NodeListener;
-import io.raftkit.spi.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,44 +49,6 @@ public final class VirtualCluster implements AutoCloseable {
     private final Map<String, RaftNode> nodes = new TreeMap<>();
     private final Map<String, MemoryLogStore> logs = new TreeMap<>();
     private final Map<String, MemorySnapshotStore> snapshots = new TreeMap<>();
-
-    /** Appends commands to a text, which is the answer to every query, and publishes each. */
-    private static final class Text implements StateMachine {
-        private String text = "";
-
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            text += command.toUtf8();
-            context.publish(Bytes.copyOf(command.toByteArray()));
-            return Bytes.utf8(text + "@" + context.index());
-        }
-
-        @Override
-        public void sessionEnded(ApplyContext context, long session) {
-            context.publish(Bytes.utf8("the session has ended"));
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return Bytes.utf8(text);
-        }
-
-        @Override
-        public Capture capture() {
-            Bytes captured = Bytes.utf8(text);
-            return captured::writeTo;
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            text = Bytes.wrap(source.readAllBytes()).toUtf8();
-        }
-    }
-
-    /** The state machine of a node, unless its settings name another. */
-    public static StateMachine text() {
-        return new Text();
-    }
 
     private final class Listener implements NodeListener {
         private final String id;

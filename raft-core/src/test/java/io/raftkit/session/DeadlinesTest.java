@@ -2,11 +2,11 @@ package io.raftkit.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
-import io.raftkit.runtime.VirtualLoop;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.ArrayList;

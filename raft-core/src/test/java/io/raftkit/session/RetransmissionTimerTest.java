@@ -2,7 +2,7 @@ package io.raftkit.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.runtime.VirtualLoop;
+import io.raftkit.fixtures.VirtualLoop;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;
@@ -13,13 +14,10 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.DiskListener;
-import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -31,7 +29,7 @@ class BlockingLogStoreTest {
     private static final NodeId N1 = NodeId.of("n1");
 
     private final RecordingLog log = new RecordingLog();
-    private final ManualLoop disk = new ManualLoop();
+    private final RefusingLoop disk = new RefusingLoop();
     private BlockingLogStore store = new BlockingLogStore(log);
 
     @BeforeEach
@@ -52,7 +50,9 @@ class BlockingLogStoreTest {
         CompletionStage<Void> first = append(1);
         disk.runOne();
         assertThat(first.toCompletableFuture()).isCompleted();
-        assertThat(later).noneMatch(stage -> stage.toCompletableFuture().isDone());
+        assertThat(later)
+                .hasSize(3)
+                .noneMatch(stage -> stage.toCompletableFuture().isDone());
         disk.runAll();
         assertThat(later).allMatch(stage -> stage.toCompletableFuture().isDone());
         assertThat(log.calls).containsExactly("append [1]", "sync", "append [2, 3, 4]", "sync");
@@ -261,7 +261,7 @@ class BlockingLogStoreTest {
                 heard.add(nanos);
             }
         }));
-        log.duringSync = () -> disk.nanos += 1234;
+        log.duringSync = () -> disk.spend(1234);
         other.write(LogWrite.append(List.of(entry(1))));
         disk.runAll();
         log.failing = true;
@@ -334,10 +334,10 @@ class BlockingLogStoreTest {
         reopenWithReports();
         log.space = 0;
         CompletionStage<Void> reset = store.reset(new LogId(1, 5));
-        for (int tasks = 0; tasks < 100 && !disk.tasks.isEmpty(); tasks++) {
+        for (int tasks = 0; tasks < 100 && disk.tasks() > 0; tasks++) {
             disk.runOne();
         }
-        assertThat(disk.tasks).isEmpty();
+        assertThat(disk.tasks()).isZero();
         log.space = 1;
         disk.passTime();
         assertThat(reset.toCompletableFuture()).isCompleted();
@@ -419,50 +419,15 @@ class BlockingLogStoreTest {
         return LogEntry.of(new LogId(1, index), EntryType.COMMAND, index, Bytes.EMPTY);
     }
 
-    private static final class ManualLoop implements EventLoop {
-        private final Queue<Runnable> tasks = new ArrayDeque<>();
-        private final Queue<Runnable> timers = new ArrayDeque<>();
+    private static final class RefusingLoop extends ManualLoop {
         private boolean isRefusing;
-        private long nanos;
 
         @Override
         public void execute(Runnable task) {
             if (isRefusing) {
                 throw new RejectedExecutionException("no more tasks");
             }
-            tasks.add(task);
-        }
-
-        @Override
-        public void schedule(long delayNanos, Runnable task) {
-            timers.add(task);
-        }
-
-        @Override
-        public long nanoTime() {
-            return nanos;
-        }
-
-        @Override
-        public long currentTimeMillis() {
-            return 0;
-        }
-
-        void runOne() {
-            tasks.remove().run();
-        }
-
-        /** All timers are due. */
-        void passTime() {
-            tasks.addAll(timers);
-            timers.clear();
-            runAll();
-        }
-
-        void runAll() {
-            while (!tasks.isEmpty()) {
-                runOne();
-            }
+            super.execute(task);
         }
     }
 }

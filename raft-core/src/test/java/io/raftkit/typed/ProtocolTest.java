@@ -5,17 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.error.InvalidRequestException;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.NodeId;
-import io.raftkit.runtime.VirtualLoop;
+import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.SplittableRandom;
+import java.time.Duration;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -60,26 +56,17 @@ class ProtocolTest {
         }
     }
 
-    private final VirtualLoop loop = new VirtualLoop();
-    private final RaftNode node = RaftNode.builder()
-            .id(NodeId.of("n1"))
-            .members("n1=n1")
-            .stateMachine(BANK.stateMachine(new Bank()))
-            .log(new MemoryLogStore())
-            .snapshots(new MemorySnapshotStore())
-            .transport(new MemoryNetwork(loop).transport(NodeId.of("n1")))
-            .loops(loop)
-            .random(new SplittableRandom(1))
-            .build()
-            .start();
+    private final VirtualCluster cluster = new VirtualCluster();
+    private final RaftNode node =
+            cluster.start("n1", builder -> builder.members("n1=n1").stateMachine(BANK.stateMachine(new Bank())));
 
     @AfterEach
     void close() {
-        node.close();
+        cluster.close();
     }
 
     private <T> T get(CompletableFuture<T> answer) {
-        loop.runFor(10_000_000_000L);
+        cluster.pass(Duration.ofSeconds(10));
         return answer.join();
     }
 
@@ -96,7 +83,7 @@ class ProtocolTest {
 
     @Test
     void commandThatCannotBeReadIsRefusedAndTheNodeGoesOn() {
-        loop.runFor(10_000_000_000L);
+        cluster.pass(Duration.ofSeconds(10));
         Bytes answer = get(node.propose(Bytes.utf8("{\"type\":\"Rob\"}")));
 
         assertThatThrownBy(() -> BANK.result(answer))

@@ -2,36 +2,33 @@ package io.raftkit.runtime.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.ForwardingLoop;
+import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.EntryType;
-import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
-import io.raftkit.model.RaftConfig;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
-import io.raftkit.runtime.VirtualCluster;
-import io.raftkit.runtime.VirtualLoop;
+import io.raftkit.runtime.SingleNode;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.session.SessionRequest.Expire;
 import io.raftkit.session.SessionRequest.Silent;
-import io.raftkit.spi.EventLoop;
-import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.NodeListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,14 +38,8 @@ class SessionExpiryTest {
 
     private final VirtualLoop time = new VirtualLoop();
     private final StoppableLoop loop = new StoppableLoop();
-    private final NodeSettings settings = new NodeSettings(
-            GroupId.DEFAULT,
-            SELF,
-            List.of(Endpoint.parse("n1=n1")),
-            null,
-            RaftConfig.DEFAULTS,
-            new SplittableRandom(1));
-    private final ReplicatedState state = new ReplicatedState(VirtualCluster.text(), new EventFeed());
+    private final NodeSettings settings = SingleNode.settings();
+    private final ReplicatedState state = new ReplicatedState(new Text(), new EventFeed());
     private final SessionExpiry expiry = new SessionExpiry(
             state,
             new NodeLoops(loop, new MemoryNetwork().transport(SELF), settings),
@@ -56,22 +47,11 @@ class SessionExpiryTest {
     private final List<SessionRequest> proposed = new ArrayList<>();
 
     /** A loop whose process can be stopped, while the clock goes on. */
-    private final class StoppableLoop implements EventLoops, EventLoop {
+    private final class StoppableLoop extends ForwardingLoop {
         long stoppedNanos;
 
-        @Override
-        public EventLoop open(String name) {
-            return this;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            time.execute(task);
-        }
-
-        @Override
-        public void schedule(long delayNanos, Runnable task) {
-            time.schedule(delayNanos, task);
+        StoppableLoop() {
+            super(time);
         }
 
         @Override
@@ -83,9 +63,6 @@ class SessionExpiryTest {
         public long currentTimeMillis() {
             return 0;
         }
-
-        @Override
-        public void close() {}
     }
 
     @BeforeEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Message;
+import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
@@ -19,7 +20,6 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.SnapshotMetadata;
-import io.raftkit.runtime.VirtualLoop;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;

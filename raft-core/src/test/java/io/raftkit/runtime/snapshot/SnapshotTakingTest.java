@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.error.StorageException;
+import io.raftkit.fixtures.Echo;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
@@ -197,17 +198,7 @@ class SnapshotTakingTest {
                 };
             }
         };
-        StateMachine zeros = new StateMachine() {
-            @Override
-            public Bytes apply(ApplyContext context, Bytes command) {
-                return Bytes.EMPTY;
-            }
-
-            @Override
-            public Bytes query(Bytes query) {
-                return Bytes.EMPTY;
-            }
-
+        StateMachine zeros = new Echo() {
             @Override
             public Capture capture() {
                 return target -> {
@@ -216,9 +207,6 @@ class SnapshotTakingTest {
                     }
                 };
             }
-
-            @Override
-            public void restore(InputStream source) {}
         };
         cluster.start(
                 "n1",

@@ -3,6 +3,7 @@ package io.raftkit.storage.mapdb;
 import static io.raftkit.storage.mapdb.Harness.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.HardState;

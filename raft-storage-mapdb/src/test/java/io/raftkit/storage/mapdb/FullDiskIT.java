@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkit.RaftNode;
 import io.raftkit.error.DiskFullException;
-import io.raftkit.error.NotLeaderException;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogEntry;
@@ -16,9 +15,8 @@ import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
-import io.raftkit.spi.StateMachine;
+import io.raftkit.testkit.cluster.TestCluster;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -166,40 +164,15 @@ class FullDiskIT {
         assertThat(full.availablePermits()).as("reports of a full disk").isZero();
     }
 
-    private static final class Sink implements StateMachine {
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Capture capture() {
-            return target -> {};
-        }
-
-        @Override
-        public void restore(InputStream source) {}
-    }
-
     /** No snapshot is due by the default limits before the disk is full. */
     @Test
     void aNodeWhoseOwnLogFillsTheDiskCompactsItAndGoesOn() throws Exception {
         Bytes command = Bytes.wrap(new byte[2000]);
-        try (RaftNode node = RaftNode.builder()
-                .id(Harness.N1)
-                .members("n1=memory:1")
-                .stateMachine(new Sink())
-                .log(MapDbLogStore.open(
+        try (TestCluster<Echo> cluster = TestCluster.builder(1, id -> new Echo())
+                .log(id -> MapDbLogStore.open(
                         mountPoint.resolve("log"), MapDbOptions.defaults().withSegmentBytes(1 << 18)))
-                .snapshots(new MemorySnapshotStore())
-                .transport(new MemoryNetwork().transport(Harness.N1))
-                .build()
                 .start()) {
+            RaftNode node = cluster.leader();
             long end = System.nanoTime() + SECONDS.toNanos(LIMIT_SECONDS);
             for (int done = 0; done < 3000; ) { // three times as much as the disk can hold
                 assertThat(System.nanoTime())
@@ -208,8 +181,8 @@ class FullDiskIT {
                 try {
                     node.propose(command).get(LIMIT_SECONDS, SECONDS);
                     done++;
-                } catch (ExecutionException e) { // no leader yet, or the disk is full until the snapshot is taken
-                    assertThat(e.getCause()).isInstanceOfAny(NotLeaderException.class, DiskFullException.class);
+                } catch (ExecutionException e) { // the disk is full until the snapshot is taken
+                    assertThat(e.getCause()).isInstanceOf(DiskFullException.class);
                     Thread.sleep(1);
                 }
             }

@@ -3,6 +3,7 @@ package io.raftkit.storage.mapdb;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;

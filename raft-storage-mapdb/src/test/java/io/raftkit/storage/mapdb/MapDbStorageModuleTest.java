@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dagger.BindsInstance;
 import dagger.Component;
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.GroupId;
 import io.raftkit.spi.LogStore;
 import java.nio.file.Path;

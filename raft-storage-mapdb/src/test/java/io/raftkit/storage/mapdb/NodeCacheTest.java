@@ -149,7 +149,7 @@ class NodeCacheTest {
     void aValueThatTheApplicationChangesStaysAsItWasStored() {
         BTreeMap<String, byte[]> map = filled("key", Serializer.STRING);
         map.values().forEach(value -> value[0] = 1);
-        assertThat(map.values()).allMatch(value -> value[0] == 0);
+        assertThat(map.values()).isNotEmpty().allMatch(value -> value[0] == 0);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.error.StorageException;
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;

@@ -3,6 +3,7 @@ package io.raftkit.storage.mapdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogEntry;
 import io.raftkit.spi.LogStore;

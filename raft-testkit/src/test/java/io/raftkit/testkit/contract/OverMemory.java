@@ -1,5 +1,6 @@
 package io.raftkit.testkit.contract;
 
+import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
@@ -7,7 +8,7 @@ import io.raftkit.spi.Transport;
 
 /** The contract of transports in one process, whose messages arrive when the test lets time pass. */
 abstract class OverMemory extends TransportContract {
-    final TaskQueue loop = new TaskQueue();
+    final ManualLoop loop = new ManualLoop();
     final MemoryNetwork network = new MemoryNetwork(loop);
 
     @Override

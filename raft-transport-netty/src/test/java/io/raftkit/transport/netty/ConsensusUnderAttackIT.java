@@ -6,17 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.codec.HandshakeCodec;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.RoleChanges;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
-import io.raftkit.spi.StateMachine;
-import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.testkit.cluster.TestCluster;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.time.Duration;
@@ -24,15 +22,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -50,51 +44,19 @@ class ConsensusUnderAttackIT {
 
     private final AtomicBoolean over = new AtomicBoolean();
     private final AtomicInteger attacks = new AtomicInteger();
+    private final RoleChanges roles = new RoleChanges();
 
-    /** Counts commands. */
-    private static final class Count implements StateMachine {
-        private long count;
-
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            return Bytes.utf8(Long.toString(++count));
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return Bytes.utf8(Long.toString(count));
-        }
-
-        @Override
-        public Capture capture() {
-            Bytes captured = Bytes.utf8(Long.toString(count));
-            return captured::writeTo;
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            count = Long.parseLong(Bytes.wrap(source.readAllBytes()).toUtf8());
-        }
-    }
+    @AutoClose
+    private final TestCluster<Counter> cluster = TestCluster.builder(3, id -> new Counter())
+            .config(CONFIG)
+            .transport(id -> NettyTransport.create())
+            .configure((id, node) -> node.listener(roles))
+            .start();
 
     @Test
     void commandsAreCommittedDuringTheAttack() throws Exception {
-        List<Endpoint> members = Stream.of("n1", "n2", "n3")
-                .map(NodeId::of)
-                .map(LoopbackPorts::endpoint)
-                .toList();
-        List<RaftNode> nodes = members.stream()
-                .map(member -> RaftNode.builder()
-                        .id(member.id())
-                        .members(members)
-                        .config(CONFIG)
-                        .stateMachine(new Count())
-                        .log(new MemoryLogStore())
-                        .snapshots(new MemorySnapshotStore())
-                        .transport(NettyTransport.create())
-                        .build()
-                        .start())
-                .toList();
+        List<Endpoint> members = cluster.leader().status().configuration().endpoints();
+        List<RaftNode> nodes = cluster.nodes();
         List<Thread> attackers = new ArrayList<>();
         try {
             commit(nodes, WARM_UP);
@@ -119,46 +81,24 @@ class ConsensusUnderAttackIT {
             for (Thread attacker : attackers) {
                 attacker.join();
             }
-            nodes.forEach(RaftNode::close);
         }
     }
 
     /** Commits commands one after the other, and returns their latencies in ascending order. */
-    private static long[] commit(List<RaftNode> nodes, int commands) throws Exception {
+    private long[] commit(List<RaftNode> nodes, int commands) {
         long[] nanos = new long[commands];
         for (int i = 0; i < commands; i++) {
             RaftNode node = nodes.get(i % nodes.size());
             long begin = System.nanoTime();
-            untilItSucceeds("command " + i + " at " + node.id(), () -> node.propose(Bytes.utf8("command")));
+            roles.ask(cluster::leader, () -> node.propose(Bytes.utf8("command")));
             nanos[i] = System.nanoTime() - begin;
         }
         Arrays.sort(nanos);
         return nanos;
     }
 
-    private static long count(RaftNode node) throws Exception {
-        return Long.parseLong(untilItSucceeds("a read at " + node.id(), () -> node.query(Bytes.EMPTY))
-                .toUtf8());
-    }
-
-    /**
-     * Repeats a request until it succeeds. It fails while there is no leader, for instance after a pause of the
-     * process.
-     */
-    private static Bytes untilItSucceeds(String what, Supplier<CompletableFuture<Bytes>> request) throws Exception {
-        long start = System.nanoTime();
-        while (true) {
-            try {
-                return request.get().get(TestServer.LIMIT.toSeconds(), TimeUnit.SECONDS);
-            } catch (ExecutionException e) {
-                assertThat(Duration.ofNanos(System.nanoTime() - start))
-                        .as("time waited for " + what + ", which failed with " + e.getCause())
-                        .isLessThan(TestServer.LIMIT);
-                TimeUnit.MILLISECONDS.sleep(20);
-            } catch (TimeoutException e) {
-                throw new AssertionError("waited " + TestServer.LIMIT + " for " + what, e);
-            }
-        }
+    private long count(RaftNode node) {
+        return Counter.countIn(roles.ask(cluster::leader, () -> node.query(Bytes.EMPTY)));
     }
 
     private static Thread start(String name, Runnable attack) {

@@ -1,30 +1,28 @@
-package io.raftkit;
+package io.raftkit.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.RaftNode;
+import io.raftkit.Session;
 import io.raftkit.error.OutcomeUnknownException;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.fixtures.Echo;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.NodeListener;
-import io.raftkit.spi.StateMachine;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,67 +34,41 @@ class BlockingApplicationIT {
     private static final RaftConfig CONFIG =
             RaftConfig.builder().requestTimeout(Duration.ofSeconds(3)).build();
 
-    private final MemoryNetwork network = new MemoryNetwork();
-    private final List<RaftNode> nodes = new ArrayList<>();
+    private final List<TestCluster<Echo>> clusters = new ArrayList<>();
 
     /** Released when the test ends, so that the nodes can be closed. */
     private final CountDownLatch blocked = new CountDownLatch(1);
 
-    /** Echoes commands, and may wait before it applies one. */
-    private static class Echo implements StateMachine {
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            return command;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return query;
-        }
-
-        @Override
-        public Capture capture() {
-            return target -> {};
-        }
-
-        @Override
-        public void restore(InputStream source) {}
+    private TestCluster<Echo> start(TestClusterBuilder<Echo> builder) {
+        TestCluster<Echo> cluster = builder.config(CONFIG).waitLimit(LIMIT).start();
+        clusters.add(cluster);
+        return cluster;
     }
 
-    private RaftNode start(
-            StateMachine machine, BiConsumer<RaftNode, NodeStatus> onRoleChange, String id, String... ids) {
+    private RaftNode startAlone(Echo machine) {
+        return start(TestCluster.builder(1, id -> machine)).leader();
+    }
+
+    /** Starts a single node, whose listener passes it to {@code onLeading} when it learns that it leads. */
+    private RaftNode startWithListener(Consumer<RaftNode> onLeading) {
         CompletableFuture<RaftNode> self = new CompletableFuture<>();
-        RaftNode node = RaftNode.builder()
-                .id(NodeId.of(id))
-                .members(Stream.of(ids).map(each -> each + "=memory:" + each).toArray(String[]::new))
-                .stateMachine(machine)
-                .log(new MemoryLogStore())
-                .snapshots(new MemorySnapshotStore())
-                .transport(network.transport(NodeId.of(id)))
-                .config(CONFIG)
-                .listener(new NodeListener() {
-                    @Override
-                    public void roleChanged(NodeStatus status) {
-                        onRoleChange.accept(self.join(), status);
-                    }
-                })
-                .build();
-        nodes.add(node);
-        node.start();
-        self.complete(node);
-        return node;
-    }
-
-    private RaftNode startAlone(StateMachine machine) {
-        RaftNode node = start(machine, (self, status) -> {}, "n1", "n1");
-        await("n1 leads", () -> node.status().isLeader());
-        return node;
+        NodeListener listener = new NodeListener() {
+            @Override
+            public void roleChanged(NodeStatus status) {
+                if (status.isLeader()) {
+                    onLeading.accept(self.join());
+                }
+            }
+        };
+        self.complete(start(TestCluster.builder(1, id -> new Echo()).configure((id, node) -> node.listener(listener)))
+                .leader());
+        return self.join();
     }
 
     @AfterEach
     void close() {
         blocked.countDown();
-        nodes.forEach(RaftNode::close);
+        clusters.forEach(TestCluster::close);
     }
 
     private static void await(String condition, BooleanSupplier holds) {
@@ -118,15 +90,8 @@ class BlockingApplicationIT {
     @Test
     void listenerCanWaitForACommand() throws Exception {
         CompletableFuture<Bytes> written = new CompletableFuture<>();
-        start(
-                new Echo(),
-                (node, status) -> {
-                    if (status.isLeader()) {
-                        written.complete(node.propose(Bytes.utf8("n1 leads")).join());
-                    }
-                },
-                "n1",
-                "n1");
+        startWithListener(
+                node -> written.complete(node.propose(Bytes.utf8("n1 leads")).join()));
         assertThat(written.get(LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(Bytes.utf8("n1 leads"));
     }
 
@@ -152,35 +117,23 @@ class BlockingApplicationIT {
 
     @Test
     void leaderWhoseStateMachineBlocksHandsOver() {
-        AtomicInteger calls = new AtomicInteger();
-        StateMachine machine = new Echo() {
+        Set<NodeId> blocking = ConcurrentHashMap.newKeySet();
+        CountDownLatch applying = new CountDownLatch(1);
+        TestCluster<Echo> cluster = start(TestCluster.builder(3, id -> new Echo() {
             @Override
             public Bytes apply(ApplyContext context, Bytes command) {
-                if (calls.getAndIncrement() == 0) {
+                if (blocking.contains(id)) {
+                    applying.countDown();
                     await(blocked);
                 }
                 return command;
             }
-        };
-        for (String id : List.of("n1", "n2", "n3")) {
-            start(id.equals("n1") ? machine : new Echo(), (node, status) -> {}, id, "n1", "n2", "n3");
-        }
-        RaftNode first = nodes.get(0);
-        await("a leader", () -> nodes.stream().anyMatch(node -> node.status().isLeader()));
-        await("n1 leads", () -> first.status().isLeader() || hasHandedOverTo(first));
-        var unused = first.propose(Bytes.utf8("a"));
-        await("another node leads", () -> isLedBy(node -> !node.equals(first)));
-    }
-
-    private boolean hasHandedOverTo(RaftNode target) {
-        nodes.stream().filter(node -> node.status().isLeader()).forEach(leader -> {
-            var unused = leader.transferLeadership(target.id());
-        });
-        return target.status().isLeader();
-    }
-
-    private boolean isLedBy(Predicate<RaftNode> condition) {
-        return nodes.stream().filter(node -> node.status().isLeader()).anyMatch(condition);
+        }));
+        RaftNode first = cluster.leader();
+        blocking.add(first.id());
+        var unused = Session.open(first).thenCompose(session -> session.propose(Bytes.utf8("a")));
+        cluster.await("the state machine to block", () -> applying.getCount() == 0);
+        cluster.await("another node to lead", () -> !cluster.leader().equals(first));
     }
 
     @Test
@@ -213,18 +166,12 @@ class BlockingApplicationIT {
     void listenerCanCloseTheNodeWhileTheApplicationDoes() {
         CountDownLatch closing = new CountDownLatch(1);
         CountDownLatch leads = new CountDownLatch(1);
-        RaftNode node = start(
-                new Echo(),
-                (self, status) -> {
-                    if (status.isLeader()) {
-                        leads.countDown();
-                        await(closing);
-                        await("the application closes n1", () -> !self.status().isLeader());
-                        self.close();
-                    }
-                },
-                "n1",
-                "n1");
+        RaftNode node = startWithListener(self -> {
+            leads.countDown();
+            await(closing);
+            await("the application closes n1", () -> !self.status().isLeader());
+            self.close();
+        });
         await(leads);
         closing.countDown();
         long begin = System.nanoTime();
