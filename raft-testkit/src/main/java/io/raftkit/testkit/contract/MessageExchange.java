@@ -38,6 +38,9 @@ final class MessageExchange {
     private static final int ATTEMPTS = 20;
     private static final int POLLS_PER_RESEND = 40;
 
+    /** The first message often comes before its connection is open, and is dropped: these polls resend earlier. */
+    private static final Set<Integer> EARLY_RESENDS = Set.of(3, 8, 20);
+
     /**
      * The maximum time to wait for a delivery. It is counted in polls, so that time in which the process does not run
      * does not count.
@@ -127,14 +130,14 @@ final class MessageExchange {
                 () -> from.send(to.id(), envelope));
     }
 
-    /** Waits until {@code condition} holds, and calls {@code resend} at regular intervals. */
+    /** Waits until {@code condition} holds, and calls {@code resend} from time to time. */
     void await(Guarantee guarantee, String what, BooleanSupplier condition, Runnable resend) {
         for (int poll = 0; poll < MAX_POLLS; poll++) {
             deliveries.verify();
             if (condition.getAsBoolean()) {
                 return;
             }
-            if (poll % POLLS_PER_RESEND == 0) {
+            if (poll % POLLS_PER_RESEND == 0 || EARLY_RESENDS.contains(poll)) {
                 resend.run();
             }
             passTime.run();
