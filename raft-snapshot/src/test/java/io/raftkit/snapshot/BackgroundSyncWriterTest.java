@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,13 +80,11 @@ class BackgroundSyncWriterTest {
         BackgroundSyncWriter output = output(syncs::add);
         output.write(bytes(SYNC_BYTES));
         output.write(bytes(MOST_UNSYNCED_BYTES - SYNC_BYTES));
-        Thread writer = new Thread(() -> {
-            try {
-                output.write(bytes(1));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        FutureTask<Boolean> written = new FutureTask<>(() -> {
+            output.write(bytes(1));
+            return true;
         });
+        Thread writer = new Thread(written);
         writer.setDaemon(true);
         writer.start();
         while (writer.getState() != Thread.State.WAITING) {
@@ -94,7 +92,7 @@ class BackgroundSyncWriterTest {
             Thread.onSpinWait();
         }
         syncs.remove(0).run();
-        writer.join();
+        assertThat(written.get()).isTrue();
         assertThat(syncs).hasSize(1);
     }
 

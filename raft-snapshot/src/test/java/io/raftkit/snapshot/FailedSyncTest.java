@@ -117,9 +117,11 @@ class FailedSyncTest {
     @Test
     void aSnapshotThatIsStillShownAfterAFailedSyncSurvivesAPowerFailure() throws IOException {
         for (boolean isRestarted : new boolean[] {false, true}) {
-            for (long number = 0; failSync(number, isRestarted); number++) {
-                // The next sync fails.
+            long failed = 0;
+            while (failSync(failed, isRestarted)) {
+                failed++;
             }
+            assertThat(failed).as("syncs that have failed, for two snapshots").isGreaterThanOrEqualTo(2);
         }
     }
 
@@ -151,9 +153,11 @@ class FailedSyncTest {
     @Test
     void aSnapshotIsLeftWhereverThePowerFailsAlthoughOnlyOneIsKept() throws IOException {
         for (int seed = 0; seed < 20; seed++) {
-            for (long changes = 0; failPower(changes, seed); changes++) {
-                // The power fails at the next change.
+            long changes = 0;
+            while (failPower(changes, seed)) {
+                changes++;
             }
+            assertThat(changes).as("changes at which the power has failed").isPositive();
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.Leaders;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
@@ -133,6 +134,20 @@ class TestClusterErrorsIT {
             assertThat(open).hasValue(0);
             assertThat(cluster.restart(N1).failure()).isEmpty();
         }
+    }
+
+    @Test
+    void requestThatFailsUnderOneLeaderIsNotRepeated() {
+        AtomicInteger requests = new AtomicInteger();
+        try (TestCluster<Echo> cluster = TestCluster.start(1, Echo::new)) {
+            assertThatThrownBy(() -> Leaders.ask(cluster::leader, leader -> {
+                        requests.incrementAndGet();
+                        return leader.transferLeadership(N2);
+                    }))
+                    .isInstanceOf(AssertionError.class)
+                    .hasMessageStartingWith("a request has failed under n1");
+        }
+        assertThat(requests).hasValue(1);
     }
 
     @Test
