@@ -19,8 +19,8 @@ import java.util.function.Supplier;
  * </ul>
  */
 final class Health {
-    /** A node counts as ready after this time without a leader. An election takes a few seconds at most. */
-    static final Duration MAX_TIME_WITHOUT_LEADER = Duration.ofSeconds(10);
+    /** A node counts as ready after so many election timeouts without a leader. An election takes a few at most. */
+    private static final int MAX_TIMEOUTS_WITHOUT_LEADER = 10;
 
     /** All paths of probes begin with this. */
     static final String PATHS = "/health/";
@@ -33,22 +33,25 @@ final class Health {
      * Answers a probe. The future never fails.
      *
      * @param node the health of the node
+     * @param electionTimeout that of the node
      * @param read reads the state linearizably
      */
     static CompletableFuture<HttpResponse> answer(
-            String path, NodeHealth node, Supplier<? extends CompletableFuture<?>> read) {
+            String path, NodeHealth node, Duration electionTimeout, Supplier<? extends CompletableFuture<?>> read) {
         return switch (path.substring(PATHS.length())) {
             case "live" -> completedFuture(node.isLive() ? HttpResponse.text("live\n") : unavailable(node.reason()));
             case "serving" -> serving(node, read);
-            case "ready" -> waitsForOthers(node) ? completedFuture(waiting(node)) : serving(node, read);
+            case "ready" ->
+                waitsForOthers(node, electionTimeout) ? completedFuture(waiting(node)) : serving(node, read);
             default ->
                 completedFuture(HttpResponse.problem(
                         HttpResponse.NOT_FOUND, "there are /health/live, /health/serving and /health/ready"));
         };
     }
 
-    private static boolean waitsForOthers(NodeHealth node) {
-        return node.isLive() && node.withoutLeader().compareTo(MAX_TIME_WITHOUT_LEADER) >= 0;
+    private static boolean waitsForOthers(NodeHealth node, Duration electionTimeout) {
+        Duration limit = electionTimeout.multipliedBy(MAX_TIMEOUTS_WITHOUT_LEADER);
+        return node.isLive() && node.withoutLeader().compareTo(limit) >= 0;
     }
 
     private static HttpResponse waiting(NodeHealth node) {

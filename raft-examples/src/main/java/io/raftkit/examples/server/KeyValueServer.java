@@ -55,10 +55,15 @@ final class KeyValueServer implements AutoCloseable {
     /** The size of a command in addition to the pair: the request headers and the session header. */
     private static final int MAX_EXTRA_BYTES = 1 << 10;
 
-    /** The storage settings of a server, including its {@linkplain RaftNodeBuilder#newestFeatures format}. */
-    record Storage(Path directory, StateStorage state, int newestFeatures) {}
+    /**
+     * The settings of a server.
+     *
+     * @param newestFeatures see {@link RaftNodeBuilder#newestFeatures}
+     * @param config the settings of its node, except for the limits on requests, which the server sets
+     */
+    record Settings(Path directory, StateStorage state, int newestFeatures, RaftConfig config) {}
 
-    private final Storage storage;
+    private final Settings settings;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
@@ -78,8 +83,8 @@ final class KeyValueServer implements AutoCloseable {
     /** Whether another node has reported that this node was removed. Its own log may lack the entry that removed it. */
     private volatile boolean isRemoved;
 
-    private KeyValueServer(Storage storage) {
-        this.storage = storage;
+    private KeyValueServer(Settings settings) {
+        this.settings = settings;
     }
 
     /**
@@ -89,8 +94,8 @@ final class KeyValueServer implements AutoCloseable {
      * @throws io.raftkit.error.RaftException if the log, the snapshots or the transport cannot be opened
      */
     static KeyValueServer start(
-            ServerPlan plan, Storage storage, PeerSecurity peers, AccessTokens tokens, JoinRules joining) {
-        KeyValueServer server = new KeyValueServer(storage);
+            ServerPlan plan, Settings settings, PeerSecurity peers, AccessTokens tokens, JoinRules joining) {
+        KeyValueServer server = new KeyValueServer(settings);
         try {
             server.open(plan, peers, tokens, joining);
             return server;
@@ -123,7 +128,7 @@ final class KeyValueServer implements AutoCloseable {
         HttpApi http = bindHttp(plan);
         opened.push(http);
         ServerDirectory directory =
-                ServerDirectory.open(storage.directory(), plan.self().id());
+                ServerDirectory.open(settings.directory(), plan.self().id());
         opened.push(directory);
         NettyTransport transport = peers.transport(plan.self());
         RaftNode node = node(plan, directory, transport, joining);
@@ -151,7 +156,8 @@ final class KeyValueServer implements AutoCloseable {
         http.serve(
                 new LivePage(new ServerNodes(node, metrics, others), new LeaderRequests(node, others, routes)),
                 tokens,
-                path -> Health.answer(path, node.health(), () -> node.query(Queries.size())));
+                path -> Health.answer(
+                        path, node.health(), settings.config().electionTimeout(), () -> node.query(Queries.size())));
     }
 
     private Optional<String> obstacle(NodeStatus status) {
@@ -163,14 +169,14 @@ final class KeyValueServer implements AutoCloseable {
 
     private RaftNode node(ServerPlan plan, ServerDirectory directory, Transport transport, JoinRules joining) {
         FormerMembers former = new FormerMembers(directory.removed());
-        StateMachine state = storage.state().open(directory);
+        StateMachine state = settings.state().open(directory);
         if (state instanceof AutoCloseable closeable) {
             opened.push(closeable);
         }
         return membership(plan)
                 .admission(joining.admission(former::contains))
                 .stateMachine(state)
-                .newestFeatures(storage.newestFeatures())
+                .newestFeatures(settings.newestFeatures())
                 .applicationVersion(Commands.VERSION)
                 .log(MapDbLogStore.open(directory.log()))
                 .snapshots(FileSnapshotStore.open(directory.snapshots()))
@@ -277,8 +283,8 @@ final class KeyValueServer implements AutoCloseable {
         }
     }
 
-    private static RaftConfig config() {
-        return RaftConfig.builder()
+    private RaftConfig config() {
+        return settings.config().toBuilder()
                 .requestTimeout(REQUEST_LIMIT)
                 .maxCommandBytes(MAX_PAIR_BYTES + MAX_EXTRA_BYTES)
                 .build();

@@ -3,6 +3,7 @@ package io.raftkit.examples.server;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.model.NodeHealth;
+import io.raftkit.model.RaftConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -40,7 +41,8 @@ public final class LiveServer implements AutoCloseable {
         server.http.serve(
                 new LivePage(server.new Nodes(), new NotFound()),
                 tokens,
-                path -> Health.answer(path, healthy, () -> completedFuture(true)));
+                path -> Health.answer(
+                        path, healthy, RaftConfig.DEFAULTS.electionTimeout(), () -> completedFuture(true)));
         return server;
     }
 

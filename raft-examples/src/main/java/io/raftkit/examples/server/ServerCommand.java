@@ -1,6 +1,7 @@
 package io.raftkit.examples.server;
 
 import io.raftkit.model.Levels;
+import io.raftkit.model.RaftConfig;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -88,6 +90,9 @@ public final class ServerCommand implements Callable<Integer> {
                     + " that you can downgrade to them. Default: ${DEFAULT-VALUE}.")
     private int newestFeatures = Levels.NEWEST;
 
+    @Mixin
+    private TimingFlags timing = new TimingFlags();
+
     /** The source of the node addresses: the cluster file, or members to join. */
     static final class Source {
         @Option(names = "--config", paramLabel = "FILE", description = "The cluster file.")
@@ -139,12 +144,13 @@ public final class ServerCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--newest-features is 0 to " + Levels.NEWEST + ", not " + newestFeatures);
         }
-        KeyValueServer.Storage storage = new KeyValueServer.Storage(data, place, newestFeatures);
+        RaftConfig config = timing.config(spec.commandLine());
+        KeyValueServer.Settings settings = new KeyValueServer.Settings(data, place, newestFeatures, config);
         ServerPlan plan = plan();
         ClusterNode self = plan.self();
         PrintWriter out = spec.commandLine().getOut();
         try (KeyValueServer server =
-                KeyValueServer.start(plan, storage, security.peers(), security.tokens(self), security.joining())) {
+                KeyValueServer.start(plan, settings, security.peers(), security.tokens(self), security.joining())) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
             out.printf(
                     "node %d listens on %s, http://%s, data in %s%n",

@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.examples.kv.Queries;
+import io.raftkit.examples.options.DurationConverter;
 import io.raftkit.model.Bytes;
 import io.raftkit.testkit.simulation.FaultProfile;
 import io.raftkit.testkit.simulation.Simulation;

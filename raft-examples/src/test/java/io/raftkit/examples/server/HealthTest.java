@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class HealthTest {
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
     private static final NodeHealth READY = new NodeHealth(true, true, Duration.ZERO, "");
 
     private CompletableFuture<Bytes> read = CompletableFuture.completedFuture(Bytes.EMPTY);
@@ -18,7 +19,9 @@ class HealthTest {
     }
 
     private int answer(String probe, NodeHealth node) {
-        return Health.answer("/health/" + probe, node, () -> read).join().status();
+        return Health.answer("/health/" + probe, node, ELECTION_TIMEOUT, () -> read)
+                .join()
+                .status();
     }
 
     @Test
@@ -49,18 +52,17 @@ class HealthTest {
 
     /** Kubernetes then starts the next node, without which there may be no leader. */
     @Test
-    void aNodeThatFindsNoLeaderIsReadyAfterAWhile() {
-        assertThat(answer("ready", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER.minusNanos(1))))
+    void aNodeThatFindsNoLeaderIsReadyAfterTenElectionTimeouts() {
+        assertThat(answer("ready", withoutLeader(Duration.ofSeconds(30).minusNanos(1))))
                 .isEqualTo(503);
-        assertThat(answer("ready", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER)))
-                .isEqualTo(200);
-        assertThat(answer("serving", withoutLeader(Health.MAX_TIME_WITHOUT_LEADER)))
-                .isEqualTo(503);
+        assertThat(answer("ready", withoutLeader(Duration.ofSeconds(30)))).isEqualTo(200);
+        assertThat(answer("serving", withoutLeader(Duration.ofSeconds(30)))).isEqualTo(503);
     }
 
     @Test
     void theAnswerSaysWhy() {
-        HttpResponse answer = Health.answer("/health/serving", withoutLeader(Duration.ofSeconds(1)), () -> read)
+        HttpResponse answer = Health.answer(
+                        "/health/serving", withoutLeader(Duration.ofSeconds(1)), ELECTION_TIMEOUT, () -> read)
                 .join();
         assertThat(answer.body().toUtf8()).isEqualTo("n1 knows no leader: n2 is not connected\n");
     }
@@ -69,7 +71,8 @@ class HealthTest {
     void aNodeThatCannotReadNamesItsFullDisk() {
         NodeHealth full = new NodeHealth(true, true, Duration.ZERO, "n1 has no disk space");
         read = CompletableFuture.failedFuture(new IllegalStateException("no"));
-        HttpResponse answer = Health.answer("/health/serving", full, () -> read).join();
+        HttpResponse answer = Health.answer("/health/serving", full, ELECTION_TIMEOUT, () -> read)
+                .join();
         assertThat(answer.body().toUtf8()).isEqualTo("this node cannot read: no; n1 has no disk space\n");
     }
 

@@ -1,4 +1,4 @@
-package io.raftkit.examples.simulate;
+package io.raftkit.examples.options;
 
 import java.time.Duration;
 import java.util.regex.Matcher;
@@ -7,8 +7,11 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses durations such as {@code 500ms}, {@code 60s} and {@code 2m}. */
-final class DurationConverter implements ITypeConverter<Duration> {
+public final class DurationConverter implements ITypeConverter<Duration> {
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m)");
+
+    /** For picocli. */
+    public DurationConverter() {}
 
     @Override
     public Duration convert(String text) {

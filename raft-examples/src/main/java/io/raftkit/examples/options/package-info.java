@@ -1,0 +1,5 @@
+/** Types of options that several commands share. */
+@NullMarked
+package io.raftkit.examples.options;
+
+import org.jspecify.annotations.NullMarked;

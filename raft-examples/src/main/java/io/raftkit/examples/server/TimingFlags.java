@@ -1,0 +1,59 @@
+package io.raftkit.examples.server;
+
+import io.raftkit.examples.options.DurationConverter;
+import io.raftkit.model.RaftConfig;
+import java.time.Duration;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** The flags that decide how soon a silent leader is replaced. */
+final class TimingFlags {
+    /** A longer timeout is taken for a mistake in the unit. */
+    private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofMinutes(60);
+
+    /** As {@link RaftConfig} requires: one lost heartbeat must not cause an election. */
+    private static final int MIN_HEARTBEATS_PER_TIMEOUT = 3;
+
+    @Option(
+            names = "--election-timeout",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "A follower waits one to two times this for a silent leader, such as 500ms or 3s. Raise it"
+                    + " if pauses or slow links cause elections. Default: 1s.")
+    private Duration electionTimeout = RaftConfig.DEFAULTS.electionTimeout();
+
+    @Option(
+            names = "--heartbeat-interval",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "The time between the heartbeats of a leader, at most a third of the election timeout."
+                    + " Default: 100ms.")
+    private Duration heartbeatInterval = RaftConfig.DEFAULTS.heartbeatInterval();
+
+    /**
+     * The default settings with these times.
+     *
+     * @throws ParameterException if a time is out of range, or the two do not fit together
+     */
+    RaftConfig config(CommandLine command) {
+        if (electionTimeout.isZero() || electionTimeout.compareTo(MAX_ELECTION_TIMEOUT) > 0) {
+            throw new ParameterException(
+                    command,
+                    "--election-timeout must be more than zero and at most " + MAX_ELECTION_TIMEOUT.toMinutes() + "m");
+        }
+        if (heartbeatInterval.isZero()) {
+            throw new ParameterException(command, "--heartbeat-interval must be more than zero");
+        }
+        if (electionTimeout.compareTo(heartbeatInterval.multipliedBy(MIN_HEARTBEATS_PER_TIMEOUT)) < 0) {
+            throw new ParameterException(
+                    command,
+                    "--election-timeout (" + electionTimeout.toMillis() + "ms) must be at least three times"
+                            + " --heartbeat-interval (" + heartbeatInterval.toMillis() + "ms)");
+        }
+        return RaftConfig.builder()
+                .electionTimeout(electionTimeout)
+                .heartbeatInterval(heartbeatInterval)
+                .build();
+    }
+}
