@@ -130,8 +130,13 @@ class BenchmarksIT {
         try (LocalCluster cluster = LocalCluster.inMemory(3)) {
             RaftNode first = cluster.leader();
             cluster.ask(leader -> leader.propose(Samples.command()));
-            while (first.status().isLeader()) {
-                first.transferLeadership().exceptionally(failure -> null).get(1, TimeUnit.MINUTES);
+            long term = first.status().term();
+            Throwable failure =
+                    first.transferLeadership().handle((done, cause) -> cause).get(1, TimeUnit.MINUTES);
+            if (failure != null) {
+                assertThat(cluster.currentLeader().status().term())
+                        .as("the term after %s", failure)
+                        .isGreaterThan(term);
             }
 
             RestartBenchmark.fill(cluster, 2_500);

@@ -8,7 +8,6 @@ import io.raftkit.error.UnreachableException;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Repeats short measurements of real clusters. If the process is paused or gets no processor for some seconds, the time
  * of a measurement may pass without a request, or the cluster may elect another leader, which ends the measurement.
+ * That is rare, so a measurement that fails in this way {@value #MAX_ATTEMPTS} times in a row fails its test.
  */
 public final class RepeatedMeasurement {
-    private static final long LIMIT_MINUTES = 5;
+    private static final int MAX_ATTEMPTS = 3;
 
     /** Failures of a request whose leader was deposed. */
     private static final Set<Class<?>> LEADER_CHANGES = Set.of(
@@ -30,11 +30,10 @@ public final class RepeatedMeasurement {
 
     private RepeatedMeasurement() {}
 
-    /** Measures until there is a result, for at most {@value #LIMIT_MINUTES} minutes. Other failures are thrown. */
+    /** Measures until there is a result, at most {@value #MAX_ATTEMPTS} times. Other failures are thrown. */
     public static <T> T until(Predicate<T> hasResult, Callable<T> measurement) throws Exception {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(LIMIT_MINUTES);
         @Nullable Exception last = null;
-        do {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             try {
                 T result = measurement.call();
                 if (hasResult.test(result)) {
@@ -46,8 +45,8 @@ public final class RepeatedMeasurement {
                 }
                 last = e;
             }
-        } while (System.nanoTime() < end);
-        throw new AssertionError("no measurement had a result within " + LIMIT_MINUTES + " minutes", last);
+        }
+        throw new AssertionError("none of " + MAX_ATTEMPTS + " measurements had a result", last);
     }
 
     /** Looks at suppressed exceptions, too: JMH puts those of a benchmark there. */

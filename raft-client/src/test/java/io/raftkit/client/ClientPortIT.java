@@ -14,7 +14,6 @@ import io.raftkit.client.ClientHandshake.Hello;
 import io.raftkit.client.Frame.Kind;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
-import io.raftkit.error.RaftException;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
@@ -69,13 +68,7 @@ class ClientPortIT {
 
     /** The failure of a query. */
     private static void assertRefused(ClientOptions options, List<Endpoint> servers, String... reason) {
-        ServedCluster.eventually(() -> {
-            try (RaftClient client = RaftClient.connect(options, servers)) {
-                assertThatThrownBy(() -> text(client))
-                        .isInstanceOf(RaftException.class)
-                        .hasMessageContainingAll(reason);
-            }
-        });
+        assertThat(Refusals.of(options, servers, Refusals::query)).hasMessageContainingAll(reason);
     }
 
     @Test
@@ -84,15 +77,13 @@ class ClientPortIT {
         assertRefused(ClientOptions.DEFAULTS, cluster.servers(), "it needs a token");
         assertRefused(ClientOptions.DEFAULTS.token("a wrong one"), cluster.servers(), "the token is wrong");
         try (RaftClient writer = RaftClient.connect(ClientOptions.DEFAULTS.token(WRITE), cluster.servers());
-                RaftClient reader = RaftClient.connect(BRIEF.token(READ), cluster.servers())) {
+                RaftClient reader = RaftClient.connect(ClientOptions.DEFAULTS.token(READ), cluster.servers())) {
             write(writer, "a");
-            ServedCluster.eventually(() -> {
-                assertThat(text(reader)).isEqualTo("a");
-                assertThatThrownBy(() -> Session.open(reader).join())
-                        .hasCauseInstanceOf(InvalidRequestException.class)
-                        .hasMessageContaining("allows it to read, not to write");
-            });
+            assertThat(text(reader)).isEqualTo("a");
         }
+        assertThat(Refusals.of(BRIEF.token(READ), cluster.servers(), Session::open))
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("allows it to read, not to write");
     }
 
     @Test
@@ -162,6 +153,9 @@ class ClientPortIT {
         String removed = cluster.follower();
         Configuration target = leader.status().configuration().without(NodeId.of(removed));
         get(leader.changeMembership(target, leader.status().configurationIndex()));
+        cluster.await(
+                "the node to learn of its removal",
+                () -> cluster.node(removed).health().reason().contains("was removed"));
         assertRefused(BRIEF.token(READ), List.of(cluster.server(removed)), removed + " was removed");
         try (RaftClient client = RaftClient.connect(ClientOptions.DEFAULTS.token(READ), cluster.servers())) {
             assertThat(text(client)).isEmpty();
@@ -211,7 +205,7 @@ class ClientPortIT {
         try (RaftClient client = RaftClient.connect(ClientOptions.DEFAULTS.token(WRITE), cluster.servers())) {
             write(client, "still there");
             assertThat(text(client)).isEqualTo("still there");
-            ServedCluster.await(
+            cluster.await(
                     "all nodes to apply it",
                     () -> List.of("n1", "n2", "n3").stream()
                             .allMatch(id -> cluster.node(id).status().lastApplied() >= client.lastIndex()));
@@ -232,7 +226,7 @@ class ClientPortIT {
             raw.greet(new Hello(NodeId.of("n1"), ClusterId.NONE, READ));
             int before = cluster.queries();
             raw.sendQueries(120);
-            ServedCluster.await("120 answers", () -> cluster.queries() >= before + 120);
+            cluster.await("120 answers", () -> cluster.queries() >= before + 120);
             assertThat(text(later)).as("the answer after the 120").hasSize(1 << 19);
             Map<Kind, Integer> replies = new EnumMap<>(Kind.class);
             while (replies.getOrDefault(Kind.ANSWER, 0) + replies.getOrDefault(Kind.FAILURE, 0) < 120) {
@@ -253,7 +247,7 @@ class ClientPortIT {
             assertThat(text(client)).isEqualTo("secret");
         }
         assertRefused(BRIEF.tls("alice", options("alice", other)), cluster.servers(), "TLS");
-        assertRefused(BRIEF, cluster.servers(), "n");
+        assertRefused(BRIEF, cluster.servers(), "the connection was closed");
         List<Endpoint> mistaken =
                 List.of(new Endpoint(NodeId.of("n1"), cluster.server("n2").address()));
         assertRefused(BRIEF.tls("alice", options("alice", authority)), mistaken, "the certificate names [n2], not n1");

@@ -108,8 +108,7 @@ class RaftClientIT {
             if (id.equals("n3")) {
                 assertThat(get(client.events(first)).get(0).events()).containsExactly(Bytes.utf8("a "));
             }
-            ServedCluster.await(
-                    "all to be applied", () -> cluster.node(id).status().lastApplied() >= session.lastIndex());
+            cluster.await("all to be applied", () -> cluster.node(id).status().lastApplied() >= session.lastIndex());
             get(cluster.node(id).snapshot());
             restart(cluster, id);
         }
@@ -146,17 +145,15 @@ class RaftClientIT {
         cluster.stop("n1");
         cluster.stop("n2");
         cluster.stop("n3");
-        ClientOptions brief = ClientOptions.DEFAULTS.requestTimeout(Duration.ofSeconds(1));
-        ServedCluster.eventually(() -> {
-            try (RaftClient hasty = RaftClient.connect(brief, cluster.servers())) {
-                for (CompletableFuture<?> each :
-                        List.of(hasty.query(Bytes.EMPTY, Consistency.LOCAL), Session.open(hasty))) {
-                    assertThatThrownBy(() -> get(each))
-                            .isInstanceOf(UnreachableException.class)
-                            .hasMessageContainingAll("n1=", "n2=", "n3=", "refused");
-                }
-            }
-        });
+        // The failure names the servers that were tried within this time, and attempts are up to 0.5 s apart.
+        ClientOptions brief = ClientOptions.DEFAULTS.requestTimeout(Duration.ofSeconds(2));
+        for (Throwable failure : List.of(
+                Refusals.of(brief, cluster.servers(), Refusals::query),
+                Refusals.of(brief, cluster.servers(), Session::open))) {
+            assertThat(failure)
+                    .isInstanceOf(UnreachableException.class)
+                    .hasMessageContainingAll("n1=", "n2=", "n3=", "refused");
+        }
         CompletableFuture<Bytes> patient = client.query(Bytes.EMPTY, Consistency.LINEARIZABLE);
         CompletableFuture<Session> session = Session.open(client);
         cluster.start("n1");
@@ -204,14 +201,11 @@ class RaftClientIT {
     void aServerWhoseNodeHasStoppedIsUnreachable() {
         cluster.node("n1").close();
         ClientOptions hasty = ClientOptions.DEFAULTS.requestTimeout(Duration.ofSeconds(1));
-        ServedCluster.eventually(() -> {
-            try (RaftClient other = RaftClient.connect(hasty, List.of(cluster.server("n1")))) {
-                assertThatThrownBy(() -> text(other))
-                        .isInstanceOf(UnreachableException.class)
-                        .hasMessageContaining("closed");
-                assertThatThrownBy(() -> get(Session.open(other))).isInstanceOf(UnreachableException.class);
-            }
-        });
+        List<Endpoint> server = List.of(cluster.server("n1"));
+        assertThat(Refusals.of(hasty, server, Refusals::query))
+                .isInstanceOf(UnreachableException.class)
+                .hasMessageContaining("closed");
+        assertThat(Refusals.of(hasty, server, Session::open)).isInstanceOf(UnreachableException.class);
     }
 
     @Test

@@ -3,14 +3,12 @@ package io.raftkit.client;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,25 +21,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Three nodes in this process that serve clients over TCP. Their stores survive a restart. */
 final class ServedCluster implements AutoCloseable {
     private static final int SECONDS = 120;
-    private static final List<String> MEMBERS = List.of("n1=memory:1", "n2=memory:2", "n3=memory:3");
 
-    private final MemoryNetwork network = new MemoryNetwork();
     private final Function<String, ClientPortOptions> options;
     private final Map<String, Endpoint> addresses = new TreeMap<>();
-    private final Map<String, MemoryLogStore> logs = new TreeMap<>();
-    private final Map<String, MemorySnapshotStore> snapshots = new TreeMap<>();
-    private final Map<String, RaftNode> nodes = new TreeMap<>();
     private final Map<String, ClientPort> ports = new TreeMap<>();
     private final AtomicInteger queries = new AtomicInteger();
     private volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
+    private final TestCluster<Text> nodes = TestCluster.start(3, Text::new);
 
     /** Appends commands to a text, which is the answer to every query, and publishes each. */
     private final class Text implements StateMachine {
@@ -83,10 +75,8 @@ final class ServedCluster implements AutoCloseable {
         this.options = options;
         for (String id : List.of("n1", "n2", "n3")) {
             addresses.put(id, LoopbackPorts.endpoint(NodeId.of(id)));
-            logs.put(id, new MemoryLogStore());
-            snapshots.put(id, new MemorySnapshotStore());
+            openPort(id);
         }
-        addresses.keySet().forEach(this::start);
     }
 
     private static <T> T of(Map<String, T> all, String id) {
@@ -102,28 +92,22 @@ final class ServedCluster implements AutoCloseable {
     }
 
     RaftNode node(String id) {
-        return of(nodes, id);
+        return nodes.node(NodeId.of(id));
     }
 
     void start(String id) {
-        RaftNode node = RaftNode.builder()
-                .id(NodeId.of(id))
-                .members(MEMBERS.toArray(String[]::new))
-                .stateMachine(new Text())
-                .log(of(logs, id))
-                .snapshots(of(snapshots, id))
-                .transport(network.transport(NodeId.of(id)))
-                .build()
-                .start();
-        nodes.put(id, node);
-        ports.put(id, ClientPort.open(node, server(id).address(), options.apply(id)));
+        nodes.restart(NodeId.of(id));
+        openPort(id);
+    }
+
+    private void openPort(String id) {
+        ports.put(id, ClientPort.open(node(id), server(id).address(), options.apply(id)));
     }
 
     void stop(String id) {
         of(ports, id).close();
-        of(nodes, id).close();
         ports.remove(id);
-        nodes.remove(id);
+        nodes.stop(NodeId.of(id));
     }
 
     /** Commands get no answer until {@link #releaseCommands}. */
@@ -137,20 +121,18 @@ final class ServedCluster implements AutoCloseable {
 
     /** Disconnects a node from the others, but not from its clients. */
     void isolate(String id) {
-        network.disconnect(NodeId.of(id));
+        nodes.isolate(NodeId.of(id));
     }
 
-    /** Waits until all nodes know the same leader, and have applied an entry. */
+    /** Waits until all nodes follow one leader, and have applied its log. */
     String leader() {
-        AtomicReference<String> found = new AtomicReference<>("");
-        await("a leader that all know", () -> {
-            List<NodeStatus> all = nodes.values().stream().map(RaftNode::status).toList();
-            NodeId leader = all.get(0).leader();
-            found.set(String.valueOf(leader));
-            return all.stream().anyMatch(NodeStatus::isLeader)
-                    && all.stream().allMatch(each -> Objects.equals(each.leader(), leader) && each.lastApplied() > 0);
-        });
-        return Objects.requireNonNull(found.get());
+        return leaderStatus().id().value();
+    }
+
+    /** The status of the {@link #leader}. */
+    NodeStatus leaderStatus() {
+        nodes.awaitApplied();
+        return nodes.leader().status();
     }
 
     /** The number of queries that all state machines have answered. */
@@ -159,11 +141,7 @@ final class ServedCluster implements AutoCloseable {
     }
 
     String follower() {
-        String leader = leader();
-        return nodes.keySet().stream()
-                .filter(id -> !id.equals(leader))
-                .findFirst()
-                .orElseThrow();
+        return nodes.followers().get(0).id().value();
     }
 
     /** What a linearizable query shows. */
@@ -181,35 +159,14 @@ final class ServedCluster implements AutoCloseable {
         }
     }
 
-    /** Repeats steps that fail if the process is paused, or the leader changes. */
-    static void eventually(Runnable steps) {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
-        await("steps that succeed", () -> {
-            try {
-                steps.run();
-                return true;
-            } catch (AssertionError | RaftException e) {
-                if (System.nanoTime() > end) {
-                    throw e;
-                }
-                return false;
-            }
-        });
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        for (int i = 0; i < SECONDS * 100; i++) {
-            if (condition.getAsBoolean()) {
-                return;
-            }
-            get(new CompletableFuture<Boolean>().completeOnTimeout(true, 10, TimeUnit.MILLISECONDS));
-        }
-        throw new AssertionError("waited " + SECONDS + " s for " + what);
+    void await(String what, BooleanSupplier condition) {
+        nodes.await(what, condition);
     }
 
     @Override
     public void close() {
         releaseCommands();
-        Stream.of("n1", "n2", "n3").filter(nodes::containsKey).forEach(this::stop);
+        ports.values().forEach(ClientPort::close);
+        nodes.close();
     }
 }

@@ -7,8 +7,6 @@ import io.raftkit.coordination.Held;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,19 +42,23 @@ class CoordinationAutoConfigurationIT {
         return context.getBean(HEALTH, HealthIndicator.class).health();
     }
 
+    /** Whether the check has reached its limit of 2 s, as it does if the process is paused. */
+    private static boolean hasTimedOut(@Nullable Health health) {
+        return health != null
+                && String.valueOf(health.getDetails().get("error")).contains("TimeoutException");
+    }
+
     @Test
     void applicationGetsLocksAndItsHealth() {
         configured().run(context -> {
             try (Held lock = context.getBean(Coordination.class).lock("billing").acquire()) {
                 assertThat(lock.token()).isPositive();
             }
-            Health up = Health.up().build();
             Health last = health(context);
-            for (int i = 0; i < 100 && !Objects.equals(last, up); i++) { // a busy machine may answer too late
-                TimeUnit.MILLISECONDS.sleep(100);
+            for (int i = 0; i < 2 && hasTimedOut(last); i++) {
                 last = health(context);
             }
-            assertThat(last).isEqualTo(up);
+            assertThat(last).isEqualTo(Health.up().build());
         });
     }
 
