@@ -1,21 +1,14 @@
 package io.raftkit.examples;
 
-import io.raftkit.error.RaftException;
-import io.raftkit.error.RaftException.Retry;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for conditions in tests that run in real time. The limit only ends a test that hangs: it is far longer than any
  * wait takes while processes are paused for seconds and other work keeps all processors busy.
+ *
+ * <p>A condition only observes, and an exception in it fails the test. To repeat an operation, see {@link Repeated}.
  */
 public final class Eventually {
     private static final long LIMIT_SECONDS = 180;
@@ -23,7 +16,7 @@ public final class Eventually {
 
     private Eventually() {}
 
-    /** A condition; a failed request or connection means that it does not hold yet. */
+    /** A condition that may read files. */
     @FunctionalInterface
     public interface Condition {
         boolean holds() throws Exception;
@@ -38,44 +31,23 @@ public final class Eventually {
         boolean unused = returns(what, () -> condition.holds() ? Optional.of(true) : Optional.empty());
     }
 
-    /** Repeats a request until it succeeds. It must be one that may take effect more than once. */
-    public static <T> T succeeds(String what, Supplier<CompletableFuture<T>> request) {
-        return returns(what, () -> {
-            try {
-                return Optional.of(request.get().get(LIMIT_SECONDS, TimeUnit.SECONDS));
-            } catch (ExecutionException e) {
-                if (e.getCause() instanceof RaftException failure && failure.retry() != Retry.NEVER) {
-                    return Optional.empty();
-                }
-                throw new AssertionError(what, e.getCause());
-            }
-        });
-    }
-
-    /** Repeats an action until it returns a value. A failed request or connection means that there is none yet. */
-    public static <T> T returns(String what, Callable<Optional<T>> action) {
+    /** Returns the first value that the observation has. */
+    public static <T> T returns(String what, Callable<Optional<T>> observation) {
         long start = System.nanoTime();
-        @Nullable Exception last = null;
         try {
             while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(LIMIT_SECONDS)) {
-                try {
-                    Optional<T> value = action.call();
-                    if (value.isPresent()) {
-                        return value.get();
-                    }
-                } catch (IOException | UncheckedIOException | ExecutionException | CompletionException e) {
-                    last = e;
+                Optional<T> value = observation.call();
+                if (value.isPresent()) {
+                    return value.get();
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted while waiting for " + what, last);
-        } catch (RuntimeException e) {
-            throw e;
+            throw new AssertionError("interrupted while waiting for " + what, e);
         } catch (Exception e) {
-            throw new AssertionError(what, e);
+            throw new AssertionError("failed while waiting for " + what, e);
         }
-        throw new AssertionError("not within " + LIMIT_SECONDS + " s: " + what, last);
+        throw new AssertionError("not within " + LIMIT_SECONDS + " s: " + what);
     }
 }

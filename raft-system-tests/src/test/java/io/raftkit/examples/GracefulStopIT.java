@@ -6,19 +6,13 @@ import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.KeyValueStore;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Endpoint;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import io.raftkit.spi.NodeListener;
-import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.transport.netty.NettyTransport;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,43 +20,28 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Closing the leader of three nodes with default settings: clients of the others notice only a short delay. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class GracefulStopIT {
-    /** A shorter pause makes no follower miss its leader: the default election timeout is 1 s. */
-    private static final Duration HARMLESS_PAUSE = Duration.ofMillis(300);
-
-    private final List<RaftNode> nodes = new ArrayList<>();
     private final Queue<NodeStatus> roles = new ConcurrentLinkedQueue<>();
     private final List<Throwable> failures = new ArrayList<>();
-
-    @AfterEach
-    void close() {
-        nodes.forEach(RaftNode::close);
-        nodes.clear();
-    }
 
     @Test
     void closedLeaderTransfersLeadershipWithoutAnElectionTimeout() {
         Eventually.holds("a run in which this process was not paused", () -> {
-            try {
-                startNodes();
-                return transfersLeadership();
-            } finally {
-                close();
+            try (TestCluster<KeyValueStore> cluster = start()) {
+                return transfersLeadership(cluster.nodes());
             }
         });
     }
 
     /** Closes the leader and checks the consequences; false if a pause may have caused an election. */
-    private boolean transfersLeadership() {
-        Eventually.holds("a leader that all nodes follow", this::allFollowALeader);
+    private boolean transfersLeadership(List<RaftNode> nodes) {
         try (PauseMeter pauses = PauseMeter.start()) {
+            Repeated.awaitLeadership(nodes);
             Applied before = write(nodes.get(0));
             Optional<RaftNode> leader =
                     nodes.stream().filter(node -> node.status().isLeader()).findFirst();
@@ -77,7 +56,7 @@ class GracefulStopIT {
             List<NodeStatus> after = others.stream().map(RaftNode::status).toList();
             List<NodeStatus> changes = List.copyOf(roles); // a later pause may cause more
 
-            if (pauses.longest().compareTo(HARMLESS_PAUSE) > 0) {
+            if (pauses.hasPaused()) {
                 return false;
             }
             assertThat(leader).isPresent();
@@ -96,34 +75,16 @@ class GracefulStopIT {
         }
     }
 
-    private boolean allFollowALeader() {
-        return nodes.stream().anyMatch(node -> node.status().isLeader())
-                && nodes.stream().map(node -> node.status().leader()).distinct().count() == 1;
-    }
-
-    private void startNodes() throws IOException {
-        List<Integer> ports = LoopbackPorts.next(3);
-        List<Endpoint> members = IntStream.range(0, 3)
-                .mapToObj(i -> Endpoint.parse("n" + (i + 1) + "=127.0.0.1:" + ports.get(i)))
-                .toList();
-        members.forEach(member -> nodes.add(start(member.id(), members)));
-    }
-
-    private RaftNode start(NodeId id, List<Endpoint> members) {
-        return RaftNode.builder()
-                .id(id)
-                .members(members)
-                .stateMachine(new KeyValueStore())
-                .log(new MemoryLogStore())
-                .snapshots(new MemorySnapshotStore())
-                .transport(NettyTransport.create())
-                .listener(new NodeListener() {
-                    @Override
-                    public void roleChanged(NodeStatus status) {
-                        roles.add(status);
-                    }
-                })
-                .build()
+    private TestCluster<KeyValueStore> start() {
+        NodeListener listener = new NodeListener() {
+            @Override
+            public void roleChanged(NodeStatus status) {
+                roles.add(status);
+            }
+        };
+        return TestCluster.builder(3, id -> new KeyValueStore())
+                .transport(id -> NettyTransport.create())
+                .configure((id, node) -> node.listener(listener))
                 .start();
     }
 

@@ -7,8 +7,11 @@ import java.util.concurrent.TimeUnit;
  * Measures how long this process was paused or got no processor time. Nodes in the process miss heartbeats meanwhile,
  * and may then rightly start an election.
  */
-final class PauseMeter implements AutoCloseable {
+public final class PauseMeter implements AutoCloseable {
     private static final int TICK_MILLIS = 5;
+
+    /** A shorter pause makes no follower miss its leader: the default election timeout is 1 s. */
+    private static final Duration HARMLESS = Duration.ofMillis(300);
 
     private final Thread thread = new Thread(this::run, "pause meter");
     private volatile long longestNanos;
@@ -17,17 +20,17 @@ final class PauseMeter implements AutoCloseable {
 
     private PauseMeter() {}
 
-    static PauseMeter start() {
+    public static PauseMeter start() {
         PauseMeter meter = new PauseMeter();
         meter.thread.setDaemon(true);
         meter.thread.start();
         return meter;
     }
 
-    /** The longest pause since the start, including one that the meter's thread has not noticed yet. */
-    Duration longest() {
+    /** Whether a pause since the start may have caused an election, including one that is not yet recorded. */
+    public boolean hasPaused() {
         long tick = lastTick; // first, because the thread records a pause before its next tick
-        return Duration.ofNanos(Math.max(longestNanos, System.nanoTime() - tick));
+        return Math.max(longestNanos, System.nanoTime() - tick) > HARMLESS.toNanos();
     }
 
     private void run() {

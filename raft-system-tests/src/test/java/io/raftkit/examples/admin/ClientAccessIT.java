@@ -8,24 +8,25 @@ import io.netty.pkitesting.X509Bundle;
 import io.raftkit.RaftNode;
 import io.raftkit.client.ClientPort;
 import io.raftkit.client.ClientPortOptions;
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Main;
+import io.raftkit.examples.Repeated;
+import io.raftkit.examples.Repeated.Refusal;
 import io.raftkit.examples.kv.KeyValueStore;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.transport.netty.TlsOptions;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,12 +42,19 @@ class ClientAccessIT {
     @TempDir
     private Path directory;
 
-    private final List<RaftNode> nodes = new ArrayList<>();
+    /** Most commands are not repeated, so the leader must outlast the pauses of a busy machine. */
+    @AutoClose
+    private final TestCluster<KeyValueStore> cluster = TestCluster.builder(IDS.size(), id -> new KeyValueStore())
+            .addresses(id -> "memory:" + id.value().substring(1))
+            .config(RaftConfig.builder().electionTimeout(Duration.ofSeconds(3)).build())
+            .start();
+
+    private final List<RaftNode> nodes = cluster.nodes();
     private final List<ClientPort> ports = new ArrayList<>();
     private final StringWriter errors = new StringWriter();
 
     @BeforeEach
-    void startNodes() throws Exception {
+    void openPorts() throws Exception {
         X509Bundle authority = new CertificateBuilder()
                 .ecp256()
                 .subject("CN=authority")
@@ -55,32 +63,14 @@ class ClientAccessIT {
         Files.writeString(directory.resolve("ca.crt"), authority.getCertificatePEM());
         Files.writeString(directory.resolve("token"), TOKEN + "\n");
         writeCertificate("admin", authority);
-        MemoryNetwork network = new MemoryNetwork();
         for (String id : IDS) {
             writeCertificate(id, authority);
-            RaftNode node = RaftNode.builder()
-                    .id(NodeId.of(id))
-                    .members("n1=memory:1", "n2=memory:2", "n3=memory:3")
-                    .stateMachine(new KeyValueStore())
-                    .log(new MemoryLogStore())
-                    .snapshots(new MemorySnapshotStore())
-                    .transport(network.transport(NodeId.of(id)))
-                    .build()
-                    .start();
             TlsOptions tls = TlsOptions.pem(file(id, "crt"), file(id, "key"), directory.resolve("ca.crt"));
-            nodes.add(node);
             ports.add(ClientPort.open(
-                    node,
+                    cluster.node(NodeId.of(id)),
                     "127.0.0.1:0",
                     ClientPortOptions.DEFAULTS.tls(tls).tokens("the token to read", "the token to write", TOKEN)));
         }
-        Eventually.holds(
-                "a leader and three members that all know",
-                () -> nodes.stream()
-                        .map(RaftNode::status)
-                        .allMatch(each -> each.leader() != null
-                                && each.configuration().members().size() == IDS.size()
-                                && each.lastApplied() >= each.configurationIndex()));
     }
 
     private Path file(String name, String type) {
@@ -98,9 +88,8 @@ class ClientAccessIT {
     }
 
     @AfterEach
-    void closeAll() {
+    void closePorts() {
         ports.forEach(ClientPort::close);
-        nodes.forEach(RaftNode::close);
     }
 
     private String client() {
@@ -116,11 +105,14 @@ class ClientAccessIT {
         return printed.toString();
     }
 
-    /** Runs a command until it succeeds, and returns what it prints then. */
-    private String repeat(String command) {
-        return Eventually.returns(command, () -> {
+    /** Runs a command that must succeed unless the leader changes meanwhile, and returns what it prints. */
+    private String succeed(String command) {
+        return Repeated.afterChangeOf(() -> Repeated.awaitLeadership(nodes), leadership -> {
             StringWriter printed = new StringWriter();
-            return execute(command, printed) == 0 ? Optional.of(printed.toString()) : Optional.empty();
+            if (execute(command, printed) != 0) {
+                throw new Refusal(command + ": " + printed + errors);
+            }
+            return printed.toString();
         });
     }
 
@@ -140,15 +132,15 @@ class ClientAccessIT {
 
     @Test
     void statusAndMembersArePrintedAsForTheExampleServer() throws Exception {
-        assertThat(repeat("status").lines().toList())
+        assertThat(succeed("status").lines().toList())
                 .hasSize(4)
                 .first()
                 .asString()
                 .startsWith("NODE  ROLE ")
                 .contains("CONNECTED TO");
-        JsonNode views = Cluster.JSON.readTree(repeat("status --json"));
+        JsonNode views = Cluster.JSON.readTree(succeed("status --json"));
         assertThat(views.findValuesAsText("role")).hasSize(3).containsOnlyOnce("leader");
-        assertThat(repeat("member list").lines()).hasSize(4).anyMatch(line -> line.endsWith("voter     leader"));
+        assertThat(succeed("member list").lines()).hasSize(4).anyMatch(line -> line.endsWith("voter     leader"));
 
         ClientPort closed = ports.set(2, ports.get(1)); // which then says that it is n2
         closed.close();
@@ -158,18 +150,14 @@ class ClientAccessIT {
     @Test
     void membersAndLeaderAreChanged() {
         run(0, "member add n4 memory:4");
-        assertThat(repeat("member list")).contains("n4    memory:4  learner");
+        assertThat(succeed("member list")).contains("n4    memory:4  learner");
         run(1, "member add n4 memory:4");
         run(0, "member remove n4");
         run(1, "member remove n4");
         assertThat(errors.toString()).contains("node n4 is already a member", "node n4 is not a member");
 
-        String next = nodes.stream()
-                .filter(node -> !node.status().isLeader())
-                .map(node -> node.id().value())
-                .findFirst()
-                .orElseThrow();
-        assertThat(repeat("leader transfer " + next)).contains("node " + next + " leads");
+        String next = cluster.followers().get(0).id().value();
+        assertThat(succeed("leader transfer " + next)).contains("node " + next + " leads");
         assertThat(run(0, "snapshot take")).startsWith("up to entry ");
         assertThat(nodes.get(0).status().snapshotIndex()).isPositive();
     }
@@ -184,7 +172,7 @@ class ClientAccessIT {
                 .contains("expected host:port", "a node id is")
                 .doesNotContain("unexpected")
                 .hasLineCount(4);
-        assertThat(repeat("member list").lines()).hasSize(4);
+        assertThat(succeed("member list").lines()).hasSize(4);
     }
 
     @Test

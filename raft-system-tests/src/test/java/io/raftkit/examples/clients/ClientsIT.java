@@ -107,12 +107,15 @@ class ClientsIT {
     }
 
     private static Session open(RaftClient client) {
-        return Eventually.succeeds("a session", () -> Session.open(client));
+        return Session.open(client).join();
     }
 
     @Test
     void everyOutcomeIsKnownWhileServersAreKilledAndStopped() throws Exception {
         awaitAll();
+        try (RaftClient client = connect(servers)) {
+            open(client); // the first session of a cluster needs all members
+        }
         CompletableFuture<Long> watching = CompletableFuture.supplyAsync(this::countEvents, threads);
         CompletableFuture<?> clients = CompletableFuture.allOf(IntStream.range(0, CLIENTS)
                 .mapToObj(client -> CompletableFuture.runAsync(() -> runClient(client), threads))
@@ -143,6 +146,11 @@ class ClientsIT {
                 .as("operations whose outcome is unknown")
                 .filteredOn(operation -> operation.outcome() == Outcome.UNKNOWN)
                 .isEmpty();
+        assertThat(ended).as("servers that ended").isPositive();
+        assertThat(history.operations())
+                .as("operations that succeeded")
+                .filteredOn(operation -> operation.outcome() == Outcome.OK)
+                .hasSizeGreaterThan(history.operations().size() * 9 / 10);
         Checker.linearizable(Models.keyValues()).check(history).requireLinearizable();
         assertThat(watching.get(5, TimeUnit.MINUTES))
                 .as("events that were seen once and in order")
@@ -155,8 +163,7 @@ class ClientsIT {
         try (RaftClient client = connect(servers)) {
             for (int i = 0; i < servers.size(); i++) {
                 NodeId id = servers.get(i).id();
-                Eventually.succeeds(
-                        "a snapshot of " + id, () -> client.administration().snapshot(id));
+                assertThat(client.administration().snapshot(id).join()).isPositive();
                 processes.get(i).destroyForcibly().waitFor();
                 processes.set(i, start(i));
             }
@@ -180,6 +187,7 @@ class ClientsIT {
                     assertThat(processes).as("processes").allMatch(Process::isAlive);
                     return answer.isDone();
                 });
+                assertThat(answer).as("the answer of %s", server).isCompleted();
             }
         }
     }

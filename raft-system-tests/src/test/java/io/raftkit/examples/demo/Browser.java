@@ -6,6 +6,7 @@ import io.raftkit.examples.Eventually;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -52,9 +53,7 @@ final class Browser implements AutoCloseable {
                 Map.of("deviceMetrics", Map.of("width", width, "height", height, "pixelRatio", 1, "touch", false));
         Map<String, Object> options = Map.of("args", arguments, "mobileEmulation", device);
         Map<String, Object> wanted = Map.of("alwaysMatch", Map.of("goog:chromeOptions", options));
-        Eventually.holds(
-                "chromedriver",
-                () -> browser.send("GET", "/status", Map.of()).get("ready").asBoolean());
+        Eventually.holds("chromedriver", browser::isReady);
         browser.session = browser.send("POST", "/session", Map.of("capabilities", wanted))
                 .get("sessionId")
                 .asText();
@@ -94,6 +93,17 @@ final class Browser implements AutoCloseable {
                 send("GET", "/session/" + session + "/screenshot", Map.of()).asText();
         Files.createDirectories(file.toAbsolutePath().getParent());
         Files.write(file, Base64.getDecoder().decode(image));
+    }
+
+    private boolean isReady() {
+        try {
+            return send("GET", "/status", Map.of()).get("ready").asBoolean();
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof ConnectException) {
+                return false; // it has not opened its port yet
+            }
+            throw e;
+        }
     }
 
     private JsonNode send(String method, String path, Map<String, Object> body) {

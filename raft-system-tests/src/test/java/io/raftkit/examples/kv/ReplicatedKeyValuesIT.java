@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.error.NotLeaderException;
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.kv.Written.Outcome;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
+import io.raftkit.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
@@ -24,7 +21,10 @@ class ReplicatedKeyValuesIT {
     /** The node itself tries for 10 s to open a session. */
     @Test
     void aWriteWithoutALeaderFailsAtItsOwnLimit() {
-        try (RaftNode node = start(Commands.VERSION, "n1=memory:1", "n2=memory:2")) {
+        try (TestCluster<KeyValueStore> cluster = TestCluster.start(2, KeyValueStore::new)) {
+            cluster.crash(NodeId.of("n2"));
+            RaftNode node = cluster.node(NodeId.of("n1"));
+
             assertThat(new ReplicatedKeyValues(node, Duration.ofMillis(100)).set("a", ONE))
                     .failsWithin(Duration.ofSeconds(9))
                     .withThrowableOfType(ExecutionException.class)
@@ -34,7 +34,8 @@ class ReplicatedKeyValuesIT {
 
     @Test
     void writesThatEveryVersionKnowsArePossibleDuringAnUpgrade() {
-        try (RaftNode node = start(0, "n1=memory:1")) {
+        try (TestCluster<KeyValueStore> cluster = single(0)) {
+            RaftNode node = cluster.leader();
             ReplicatedKeyValues store = new ReplicatedKeyValues(node, LIMIT);
 
             assertThat(outcome(store, new Write("a", ONE))).isEqualTo(Outcome.DONE);
@@ -57,12 +58,16 @@ class ReplicatedKeyValuesIT {
 
     @Test
     void pairExpiresForAReaderAlthoughNobodyWrites() {
-        try (RaftNode node = start(Commands.VERSION, "n1=memory:1")) {
+        try (TestCluster<KeyValueStore> cluster = single(Commands.VERSION)) {
+            RaftNode node = cluster.leader();
             ReplicatedKeyValues store = new ReplicatedKeyValues(node, LIMIT);
             Write brief = new Write("a", ONE, "", 1, "");
-            Eventually.holds("the node to use its version", () -> outcome(store, brief) == Outcome.DONE);
+            cluster.await(
+                    "the node to use its version",
+                    () -> node.status().configuration().levels().application() == Commands.VERSION);
+            assertThat(outcome(store, brief)).isEqualTo(Outcome.DONE);
 
-            Eventually.holds("the pair to expire", () -> store.pair("a").join().isEmpty());
+            cluster.await("the pair to expire", () -> store.pair("a").join().isEmpty());
             assertThat(store.page("", "", 10).join()).isEmpty();
         }
     }
@@ -70,7 +75,8 @@ class ReplicatedKeyValuesIT {
     /** Clients turn pairs into text, which takes long if there are many or large ones. */
     @Test
     void pairsAreHandledOutsideTheThreadThatAppliesCommands() {
-        try (RaftNode node = start(0, "n1=memory:1")) {
+        try (TestCluster<KeyValueStore> cluster = single(0)) {
+            RaftNode node = cluster.leader();
             ReplicatedKeyValues store = new ReplicatedKeyValues(node, LIMIT);
             store.set("a", ONE).join();
 
@@ -91,18 +97,9 @@ class ReplicatedKeyValuesIT {
         return store.write(write).join().outcome();
     }
 
-    /** Starts n1. */
-    private static RaftNode start(int applicationVersion, String... members) {
-        NodeId id = NodeId.of("n1");
-        return RaftNode.builder()
-                .id(id)
-                .members(members)
-                .stateMachine(new KeyValueStore())
-                .applicationVersion(applicationVersion)
-                .log(new MemoryLogStore())
-                .snapshots(new MemorySnapshotStore())
-                .transport(new MemoryNetwork().transport(id))
-                .build()
+    private static TestCluster<KeyValueStore> single(int applicationVersion) {
+        return TestCluster.builder(1, id -> new KeyValueStore())
+                .configure((id, node) -> node.applicationVersion(applicationVersion))
                 .start();
     }
 }

@@ -3,17 +3,19 @@ package io.raftkit.examples.network;
 import io.raftkit.RaftNode;
 import io.raftkit.examples.Eventually;
 import io.raftkit.examples.kv.KeyValueStore;
-import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.storage.mapdb.MapDbLogStore;
+import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import io.raftkit.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -21,29 +23,28 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ProxiedCluster implements AutoCloseable {
     private static final int SIZE = 3;
 
-    private final List<RaftNode> nodes = new ArrayList<>();
     private final List<TcpProxy> proxies = new ArrayList<>();
     private final Map<TcpProxy.Direction, LinkQuality> links = new ConcurrentHashMap<>();
+    private final TestCluster<KeyValueStore> cluster;
+    private final List<RaftNode> nodes;
 
     ProxiedCluster(Path directory, long seed) throws IOException {
-        List<Integer> ports = LoopbackPorts.next(2 * SIZE);
-        List<Endpoint> members = new ArrayList<>();
+        Map<NodeId, Integer> proxyPorts = new HashMap<>();
+        Map<NodeId, Integer> nodePorts = new HashMap<>();
         for (int i = 0; i < SIZE; i++) {
-            members.add(new Endpoint(NodeId.of("n" + (i + 1)), "127.0.0.1:" + ports.get(i)));
+            NodeId id = NodeId.of("n" + (i + 1));
+            List<Integer> ports = LoopbackPorts.next(2);
+            proxyPorts.put(id, ports.get(0));
+            nodePorts.put(id, ports.get(1));
+            proxies.add(new TcpProxy(id, ports.get(0), ports.get(1), links, seed + 1000L * i));
         }
-        for (int i = 0; i < SIZE; i++) {
-            NodeId id = members.get(i).id();
-            proxies.add(new TcpProxy(id, ports.get(i), ports.get(SIZE + i), links, seed + 1000L * i));
-            nodes.add(RaftNode.builder()
-                    .id(id)
-                    .members(members)
-                    .stateMachine(new KeyValueStore())
-                    .log(MapDbLogStore.open(directory.resolve(id + "-log")))
-                    .snapshots(FileSnapshotStore.open(directory.resolve(id + "-snapshots")))
-                    .transport(NettyTransport.listenOn("127.0.0.1", ports.get(SIZE + i)))
-                    .build()
-                    .start());
-        }
+        cluster = TestCluster.builder(SIZE, id -> new KeyValueStore())
+                .addresses(id -> "127.0.0.1:" + proxyPorts.get(id))
+                .log(id -> MapDbLogStore.open(directory.resolve(id + "-log")))
+                .snapshots(id -> FileSnapshotStore.open(directory.resolve(id + "-snapshots")))
+                .transport(id -> NettyTransport.listenOn("127.0.0.1", Objects.requireNonNull(nodePorts.get(id))))
+                .start();
+        nodes = cluster.nodes();
     }
 
     List<RaftNode> nodes() {
@@ -89,7 +90,7 @@ final class ProxiedCluster implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        nodes.forEach(RaftNode::close);
+        cluster.close();
         for (TcpProxy each : proxies) {
             each.close();
         }

@@ -8,7 +8,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +22,7 @@ class FatalFaultIT {
     private static final int BROKEN = 3;
     private static final int OTHER = 1;
     private static final int KEYS = 60;
+    private static final String VALUE = "x".repeat(10_000);
 
     @TempDir
     private Path directory;
@@ -41,9 +41,11 @@ class FatalFaultIT {
         try (ServerCluster cluster = new ServerCluster(directory)) {
             cluster.addArguments(BROKEN, "--state", "disk");
             cluster.startAll();
-            IntStream.range(0, KEYS).forEach(i -> write(cluster));
-            cluster.get(BROKEN, "/kv/key0");
-            cluster.post(BROKEN, "/snapshot"); // commits the state
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(cluster.put(OTHER, "key" + i, VALUE).statusCode()).isEqualTo(204);
+            }
+            assertThat(cluster.get(BROKEN, "/kv/key0").body()).isEqualTo(VALUE);
+            assertThat(cluster.post(BROKEN, "/snapshot").statusCode()).isEqualTo(200); // commits the state
             cluster.stop(BROKEN); // empties the cache
             cluster.startAll();
             Path pages = cluster.data(BROKEN).resolve("state/pages");
@@ -51,31 +53,22 @@ class FatalFaultIT {
         }
     }
 
-    private static void write(ServerCluster cluster) {
-        cluster.post(OTHER, "/key" + cluster.nextNumber() % KEYS + "=" + "x".repeat(10_000));
-    }
-
     private static void assertFatal(ServerCluster cluster, Executable fault, String message) throws Throwable {
-        awaitConnected(cluster, "1.0");
+        cluster.awaitConnection(OTHER, BROKEN, true);
         assertThat(isLive(cluster, BROKEN)).isTrue();
 
         fault.execute();
         long begun = System.nanoTime();
         Eventually.holds("a failed probe", () -> {
-            write(cluster);
+            cluster.tryPut(OTHER, "key" + cluster.nextNumber() % KEYS, VALUE); // may be lost with the broken server
             return !isLive(cluster, BROKEN);
         });
-        awaitConnected(cluster, "0.0");
+        cluster.awaitConnection(OTHER, BROKEN, false);
         System.out.printf("%s: in health and metrics after %d ms%n", message, (System.nanoTime() - begun) / 1_000_000);
 
         assertThat(cluster.server(BROKEN).awaitExit()).isEqualTo(1);
         assertThat(cluster.server(BROKEN).output()).contains(message);
         assertThat(isLive(cluster, OTHER)).isTrue();
-    }
-
-    private static void awaitConnected(ServerCluster cluster, String value) {
-        String line = "raftkit_peer_connected{node=\"" + OTHER + "\",peer=\"" + BROKEN + "\"} " + value;
-        Eventually.holds(line, () -> cluster.get(OTHER, "/metrics").body().contains(line));
     }
 
     private static boolean isLive(ServerCluster cluster, int id) {

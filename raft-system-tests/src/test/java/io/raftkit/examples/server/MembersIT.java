@@ -44,14 +44,15 @@ class MembersIT {
         cluster.join(4, cluster.anyFollower());
         cluster.awaitVoter(4);
         assertThat(cluster.get(4, "/kv/greeting").body()).isEqualTo("hello");
+        cluster.awaitConnections(); // a server learns the HTTP address of a new one from its connection
         for (int other = 1; other < 4; other++) {
-            assertThat(cluster.get(4, "/ui/nodes/" + other).body()).contains("\"role\"");
-            assertThat(cluster.get(other, "/ui/nodes/4").body()).contains("\"role\"");
+            assertThat(cluster.document(4, "/ui/nodes/" + other)).contains("\"role\"");
+            assertThat(cluster.document(other, "/ui/nodes/4")).contains("\"role\"");
         }
 
         int leader = cluster.awaitLeader();
         int removed = leader == 4 ? cluster.anyBut(4) : leader;
-        cluster.change("DELETE", "/members/" + removed, "node " + removed + " is not a member");
+        cluster.administrator().remove(removed);
         Eventually.holds(
                 "the removed leader to log its removal",
                 () -> cluster.server(removed).output().contains("was removed from its cluster"));
@@ -72,19 +73,8 @@ class MembersIT {
 
     @Test
     void anyNodeTransfersLeadershipToTheNamedOne() {
-        Eventually.holds("a transfer without another election meanwhile", () -> {
-            int leader = cluster.awaitLeader();
-            int target = cluster.anyBut(leader);
-            long term = cluster.status(leader).path("term").asLong();
-            if (cluster.once(target, "POST", "/leader/" + target).statusCode() != 204) {
-                return false;
-            }
-            int next = cluster.awaitLeader();
-            if (cluster.status(next).path("term").asLong() != term + 1) {
-                return false;
-            }
-            assertThat(next).isEqualTo(target);
-            return true;
-        });
+        for (int round = 0; round < 3; round++) {
+            cluster.administrator().transferLeadershipTo(cluster.anyFollower());
+        }
     }
 }

@@ -79,9 +79,7 @@ class MovedServersIT {
         cluster.stop(3);
         cluster.join(4, 1);
         cluster.awaitVoter(4);
-        Eventually.holds(
-                "server 4 to lead",
-                () -> cluster.post(4, "/leader/4").statusCode() == 204 && cluster.awaitLeader() == 4);
+        cluster.administrator().transferLeadershipTo(4);
         cluster.move(3);
 
         cluster.start(3);
@@ -97,12 +95,11 @@ class MovedServersIT {
         cluster.startAll();
         assertThat(cluster.post(1, "/greeting=hello").statusCode()).isEqualTo(200);
         for (int old = 1; old <= ServerCluster.SIZE; old++) {
-            int removed = old;
             int added = old + ServerCluster.SIZE;
             cluster.join(added, ServerCluster.SIZE);
             cluster.awaitVoter(added);
-            cluster.change("DELETE", "/members/" + removed, "node " + removed + " is not a member");
-            cluster.retire(removed);
+            cluster.administrator().remove(old);
+            cluster.retire(old);
             cluster.awaitLeader();
         }
         assertThat(cluster.running()).containsExactly(4, 5, 6);
@@ -153,11 +150,7 @@ class MovedServersIT {
             Matcher matcher = command.matcher(cluster.status(4).path("note").asText());
             return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
         });
-        Eventually.holds("the leader to add server 4", () -> {
-            int leader = cluster.awaitLeader();
-            String answer = cluster.once(leader, "POST", "/members", body).body();
-            return answer.contains("configurationIndex") || answer.contains("is already a member");
-        });
+        cluster.administrator().add(body);
         cluster.awaitVoter(4);
     }
 }

@@ -9,8 +9,10 @@ import io.netty.pkitesting.X509Bundle;
 import io.raftkit.RaftNode;
 import io.raftkit.consensus.Message;
 import io.raftkit.examples.Eventually;
+import io.raftkit.examples.Repeated;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.KeyValueStore;
+import io.raftkit.fixtures.Leaders;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
@@ -113,8 +115,8 @@ class NodeCallersIT {
                 .transport(transport(ONE))
                 .build()
                 .start();
-        Eventually.succeeds("the first write", () -> node.propose(Commands.set("a", Bytes.utf8("1"))));
-        snapshot = Eventually.succeeds("a snapshot", node::snapshot);
+        Leaders.propose(this::awaitLeader, Commands.set("a", Bytes.utf8("1")));
+        snapshot = node.snapshot().join();
     }
 
     @AfterEach
@@ -123,11 +125,17 @@ class NodeCallersIT {
         node.close();
     }
 
+    private RaftNode awaitLeader() {
+        Repeated.awaitLeadership(List.of(node));
+        return node;
+    }
+
     private void change(UnaryOperator<Configuration> how) {
-        Eventually.succeeds(
-                "a change of members",
-                () -> node.changeMembership(
-                        how.apply(node.status().configuration()), node.status().configurationIndex()));
+        long index = Leaders.ask(this::awaitLeader, leader -> {
+            NodeStatus status = leader.status();
+            return leader.changeMembership(how.apply(status.configuration()), status.configurationIndex());
+        });
+        Eventually.holds("the status to show the change", () -> node.status().configurationIndex() >= index);
     }
 
     private Caller caller(String kind, NodeId id, Admission admission) throws Exception {

@@ -25,6 +25,7 @@ class OrderedStartIT {
     void create() throws Exception {
         cluster = new ServerCluster(directory);
         cluster.useNames();
+        cluster.useElectionTimeout("500ms", 1, 2, 3); // a server without a leader is ready after ten of them
     }
 
     @AfterEach
@@ -58,7 +59,7 @@ class OrderedStartIT {
     }
 
     private void write(String key) {
-        Eventually.holds("a write of " + key, () -> cluster.put(cluster.awaitLeader(), key, "kept"));
+        assertThat(cluster.put(cluster.awaitLeader(), key, "kept").statusCode()).isEqualTo(204);
     }
 
     @Test

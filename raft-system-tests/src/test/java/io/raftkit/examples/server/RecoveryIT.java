@@ -41,7 +41,7 @@ class RecoveryIT {
     }
 
     private void write(int at, String key, String value) {
-        Eventually.holds("a write of " + key, () -> cluster.put(at, key, value));
+        assertThat(cluster.put(at, key, value).statusCode()).isEqualTo(204);
     }
 
     private String value(int at, String key) {
@@ -106,7 +106,7 @@ class RecoveryIT {
     @Test
     void aSurvivorThatLaggedNamesTheEntryAfterWhichWritesMayBeMissing() throws Exception {
         write(1, "before", "kept");
-        Eventually.holds("server 3 to apply it", () -> value(3, "before").equals("kept"));
+        assertThat(value(3, "before")).isEqualTo("kept");
         cluster.kill(3);
         write(1, "after", "lost");
         cluster.kill(1, 2);
@@ -153,7 +153,7 @@ class RecoveryIT {
     @Test
     void twoSurvivorsRecoveredByMistakeMixNoData() throws Exception {
         write(1, "common", "old");
-        Eventually.holds("server 2 to apply it", () -> value(2, "common").equals("old"));
+        assertThat(value(2, "common")).isEqualTo("old");
         cluster.kill(1, 2, 3);
         recover(1);
         recover(2);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Main;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.PrintWriter;
@@ -80,9 +79,7 @@ class SecureServerIT {
             assertThat(refusal.statusCode()).isEqualTo(401);
             assertThat(refusal.headers().firstValue("WWW-Authenticate")).contains("Bearer");
             cluster.useToken(ADMIN);
-            Eventually.holds(
-                    "a transfer of leadership",
-                    () -> cluster.once(cluster.awaitLeader(), "POST", "/leader").statusCode() == 204);
+            cluster.administrator().transferLeadershipTo(cluster.anyFollower());
             assertThat(cluster.post(3, "/a=2").statusCode()).isEqualTo(200);
         }
     }

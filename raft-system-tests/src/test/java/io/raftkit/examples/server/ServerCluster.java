@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.examples.Eventually;
+import io.raftkit.examples.Repeated;
+import io.raftkit.examples.Repeated.Leadership;
+import io.raftkit.examples.Repeated.Refusal;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,10 +37,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Three servers, each in its own process, others that join them, and an HTTP client.
  *
- * <p>Any of the processes may be paused for seconds, so the leader may change between two requests.
+ * <p>Any of the processes may be paused for seconds, so the leader may change between two requests. A request
+ * that needs a leader is {@linkplain Repeated repeated} only if that has happened.
  */
 final class ServerCluster implements AutoCloseable {
     static final int SIZE = 3;
+
+    /**
+     * Outlasts the pauses of a busy machine. Most elections that tests provoke do not wait for it: they follow a closed
+     * connection, and take a few heartbeats.
+     */
+    private static final String ELECTION_TIMEOUT = "2s";
+
+    private static final String HEARTBEAT_INTERVAL = "50ms";
 
     private static final int UNAVAILABLE = 503;
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
@@ -52,6 +64,7 @@ final class ServerCluster implements AutoCloseable {
     /** The arguments of each server except its id and data directory. */
     private final Map<Integer, List<String>> arguments = new TreeMap<>();
 
+    private final Map<Integer, String> electionTimeouts = new TreeMap<>();
     private final AtomicInteger numbers = new AtomicInteger();
 
     private @Nullable String token;
@@ -118,7 +131,7 @@ final class ServerCluster implements AutoCloseable {
 
     /** Whether server {@code id} knows all servers of the cluster file by their present addresses. */
     boolean knowsAddresses(int id) {
-        String members = get(id, "/members").body();
+        String members = document(id, "/members");
         return file.nodes().stream().allMatch(node -> members.contains("\"" + node.address() + "\""));
     }
 
@@ -155,6 +168,11 @@ final class ServerCluster implements AutoCloseable {
         arguments.put(id, all);
     }
 
+    /** Sets the election timeout of these servers, from their next start on. */
+    void useElectionTimeout(String timeout, int... ids) {
+        IntStream.of(ids).forEach(id -> electionTimeouts.put(id, timeout));
+    }
+
     /** Sends this token with each later request. */
     void useToken(String newToken) {
         token = newToken;
@@ -175,6 +193,8 @@ final class ServerCluster implements AutoCloseable {
         Path output = directory.resolve("server-" + id + "-" + nextNumber() + ".txt");
         List<String> all = new ArrayList<>(List.of("--id", Integer.toString(id), "--data", data(id).toString()));
         all.addAll(how);
+        all.add("--election-timeout=" + electionTimeouts.getOrDefault(id, ELECTION_TIMEOUT));
+        all.add("--heartbeat-interval=" + HEARTBEAT_INTERVAL);
         Path hosts = directory.resolve("hosts");
         return ServerProcess.start(
                 output, Files.exists(hosts) ? List.of("-Djdk.net.hosts.file=" + hosts) : List.of(), all);
@@ -260,6 +280,42 @@ final class ServerCluster implements AutoCloseable {
         });
     }
 
+    /** Waits until server {@code id} follows a running leader, and has applied all that this leader has committed. */
+    Leadership awaitLeadership(int id) {
+        return Eventually.returns("server " + id + " to catch up with a leader", () -> {
+            int leader = status(id).path("leader").asInt(0);
+            if (!running.containsKey(leader)) {
+                return Optional.empty();
+            }
+            long configuration =
+                    json(leader, "/members").path("configurationIndex").asLong();
+            JsonNode led = status(leader);
+            JsonNode own = status(id);
+            long term = led.path("term").asLong();
+            long committed = led.path("commitIndex").asLong();
+            boolean follows = led.path("role").asText().equals("leader")
+                    && committed >= configuration
+                    && own.path("term").asLong() == term
+                    && own.path("lastApplied").asLong() >= committed;
+            return follows
+                    ? Optional.of(new Leadership(Integer.toString(leader), term, configuration))
+                    : Optional.empty();
+        });
+    }
+
+    /** Waits until each running server has a connection to each other one. */
+    void awaitConnections() {
+        for (int id : running()) {
+            running().stream().filter(peer -> peer != id).forEach(peer -> awaitConnection(id, peer, true));
+        }
+    }
+
+    /** Waits until the metrics of server {@code id} say whether it is connected to the peer. */
+    void awaitConnection(int id, int peer, boolean isConnected) {
+        String line = "raftkit_peer_connected{node=\"%d\",peer=\"%d\"} %d.0".formatted(id, peer, isConnected ? 1 : 0);
+        Eventually.holds(line, () -> document(id, "/metrics").contains(line));
+    }
+
     int anyFollower() {
         return anyBut(awaitLeader());
     }
@@ -300,43 +356,41 @@ final class ServerCluster implements AutoCloseable {
 
     private JsonNode json(int id, String path) {
         try {
-            return JSON.readTree(get(id, path).body());
+            return JSON.readTree(document(id, path));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Repeats the request until the answer is not 503 (unavailable). */
+    /** A page that the server writes without asking a leader. */
+    String document(int id, String path) {
+        HttpResponse<String> answer = once(id, "GET", path);
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return answer.body();
+    }
+
+    /** Reads when the server has a leader. The answer is never 503 (unavailable). */
     HttpResponse<String> get(int id, String path) {
-        return answer(id, "GET", path);
+        return answer(id, request(id, "GET", path, BodyPublishers.noBody()));
     }
 
-    /** Repeats the request as {@link #get} does, so it must be one that may take effect twice. */
+    /** Sends the request as {@link #get} does. It must be one that may take effect twice. */
     HttpResponse<String> post(int id, String path) {
-        return answer(id, "POST", path);
+        return answer(id, request(id, "POST", path, BodyPublishers.noBody()));
     }
 
-    private HttpResponse<String> answer(int id, String method, String path) {
-        return Eventually.returns(
-                "an answer of server " + id + " to " + method + " " + path,
-                () -> Optional.of(once(id, method, path)).filter(answer -> answer.statusCode() != UNAVAILABLE));
-    }
-
-    /**
-     * Asks every running server for a change of members until the leader among them has made it.
-     *
-     * @param ifMade the answer if the change was made before, by a request whose answer was lost
-     */
-    void change(String method, String path, String ifMade) {
-        Eventually.holds("the change " + method + " " + path, () -> {
-            for (int id : running()) {
-                HttpResponse<String> answer = once(id, method, path);
-                if (answer.statusCode() == 200 || answer.body().contains(ifMade)) {
-                    return true;
-                }
+    private HttpResponse<String> answer(int id, HttpRequest request) {
+        return Repeated.afterChangeOf(() -> awaitLeadership(id), leadership -> {
+            HttpResponse<String> answer = send(request);
+            if (answer.statusCode() == UNAVAILABLE) {
+                throw new Refusal(answer + " " + answer.body());
             }
-            return false;
+            return answer;
         });
+    }
+
+    ServerAdministrator administrator() {
+        return new ServerAdministrator(this);
     }
 
     /** Sends a request once; throws an {@link UncheckedIOException} if there is no answer. */
@@ -350,22 +404,18 @@ final class ServerCluster implements AutoCloseable {
     }
 
     /**
-     * Sets {@code key} with further headers. Repeats the request until the answer is not 503 (unavailable).
+     * Sets {@code key} with further headers. Sends the request as {@link #post} does.
      *
      * @param headers names and values in turn
      */
     HttpResponse<String> put(int id, String key, String value, String... headers) {
         HttpRequest plain = request(id, "PUT", "/kv/" + key, BodyPublishers.ofString(value));
-        HttpRequest request = HttpRequest.newBuilder(plain, (name, present) -> true)
-                .headers(headers)
-                .build();
-        return Eventually.returns(
-                "an answer to " + request,
-                () -> Optional.of(send(request)).filter(answer -> answer.statusCode() != UNAVAILABLE));
+        HttpRequest.Builder request = HttpRequest.newBuilder(plain, (name, present) -> true);
+        return answer(id, (headers.length == 0 ? request : request.headers(headers)).build());
     }
 
-    /** Sets {@code key} by one request; returns whether the server acknowledged it. */
-    boolean put(int id, String key, String value) {
+    /** Sets {@code key} by one request, while servers may fail; returns whether the server acknowledged it. */
+    boolean tryPut(int id, String key, String value) {
         try {
             return send(request(id, "PUT", "/kv/" + key, BodyPublishers.ofString(value)))
                             .statusCode()
@@ -375,11 +425,10 @@ final class ServerCluster implements AutoCloseable {
         }
     }
 
-    /** Sets {@code key} by one request; the future completes with whether the server acknowledged it. */
-    CompletableFuture<Boolean> putAsync(int id, String key, String value) {
+    /** Sets {@code key} by one request. */
+    CompletableFuture<HttpResponse<String>> putAsync(int id, String key, String value) {
         return client.sendAsync(
-                        request(id, "PUT", "/kv/" + key, BodyPublishers.ofString(value)), BodyHandlers.discarding())
-                .handle((answer, failure) -> failure == null && answer.statusCode() == 204);
+                request(id, "PUT", "/kv/" + key, BodyPublishers.ofString(value)), BodyHandlers.ofString());
     }
 
     @Override

@@ -3,18 +3,21 @@ package io.raftkit.examples.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.examples.Eventually;
+import io.raftkit.examples.Repeated;
+import io.raftkit.examples.Repeated.Refusal;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,11 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three server processes that are killed, stopped, restarted and lose their data while clients write. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ServerIT {
-    private static final long FAILOVER_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long ANSWER_NANOS = TimeUnit.SECONDS.toNanos(4);
-
-    /** A time limit must hold in at least one of these attempts, because pauses of processes delay some of them. */
-    private static final int ATTEMPTS = 8;
+    private static final int CLIENTS = 300;
 
     @TempDir
     private static Path directory;
@@ -63,59 +62,87 @@ class ServerIT {
     }
 
     @Test
+    @Tag("full")
     void manyClientsNeedNoThreadsOfTheirOwn() {
-        List<CompletableFuture<Boolean>> writes = IntStream.range(0, 300)
-                .mapToObj(i -> cluster.putAsync(1, "many" + i, "x".repeat(1000)))
-                .toList();
-        long acknowledged = writes.stream().filter(CompletableFuture::join).count();
+        List<HttpResponse<String>> answers = Repeated.afterChangeOf(() -> cluster.awaitLeadership(1), leadership -> {
+            List<CompletableFuture<HttpResponse<String>>> writes = IntStream.range(0, CLIENTS)
+                    .mapToObj(i -> cluster.putAsync(1, "many" + i, "x".repeat(1000)))
+                    .toList();
+            List<HttpResponse<String>> all =
+                    writes.stream().map(CompletableFuture::join).toList();
+            for (HttpResponse<String> answer : all) {
+                if (answer.statusCode() == 503) {
+                    throw new Refusal(answer.body());
+                }
+            }
+            return all;
+        });
 
+        assertThat(answers).extracting(HttpResponse::statusCode).containsOnly(204);
         assertThat(cluster.get(1, "/").body().lines().filter(line -> line.startsWith("many")))
                 .as("the list, which is sent in several parts")
-                .hasSizeGreaterThanOrEqualTo((int) acknowledged);
-        Matcher threads = Pattern.compile("(?m)^jvm_threads_live_threads ([0-9]+)")
-                .matcher(cluster.get(1, "/metrics").body());
+                .hasSize(CLIENTS);
+        Matcher threads =
+                Pattern.compile("(?m)^jvm_threads_live_threads ([0-9]+)").matcher(cluster.document(1, "/metrics"));
         assertThat(threads.find()).isTrue();
         assertThat(Integer.parseInt(threads.group(1))).isLessThan(40);
     }
 
     @Test
     void noAcknowledgedWriteIsLostWhenTheLeaderIsKilled() throws Exception {
-        List<String> acknowledged = new ArrayList<>();
-        long fastest = Long.MAX_VALUE;
-        for (int attempt = 0; attempt < ATTEMPTS && fastest > FAILOVER_NANOS; attempt++) {
-            int leader = cluster.awaitLeader();
-            fastest = Math.min(fastest, failover(leader, acknowledged));
-            cluster.start(leader);
+        int leader = cluster.awaitLeader();
+        List<Integer> others =
+                cluster.running().stream().filter(id -> id != leader).toList();
+        List<String> acknowledged;
+        try (WriteStream writes = new WriteStream(cluster, others)) {
+            writes.awaitMore(100);
+            cluster.kill(leader);
+            writes.awaitMore(100);
+            acknowledged = writes.acknowledged();
         }
-        System.out.printf("failover after kill -9 of the leader: %d ms%n", TimeUnit.NANOSECONDS.toMillis(fastest));
-        assertThat(fastest).isLessThan(FAILOVER_NANOS);
+
+        cluster.start(leader);
 
         requireHeldByAll(acknowledged);
     }
 
-    /** Kills the leader, and returns the time until another node has acknowledged a new write. */
-    private long failover(int leader, List<String> acknowledged) {
-        List<Integer> others =
-                cluster.running().stream().filter(id -> id != leader).toList();
-        try (WriteStream writes = new WriteStream(cluster, others)) {
-            writes.awaitMore(100);
-            long killed = System.nanoTime();
-            cluster.kill(leader);
-            // Sent repeatedly, because a write that is forwarded to the dead leader waits until its time limit.
-            List<CompletableFuture<Boolean>> probes = new ArrayList<>();
-            Eventually.holds("a write after the leader was killed", () -> {
-                probes.add(cluster.putAsync(others.get(0), "after-failover", "x"));
-                return probes.stream().anyMatch(probe -> probe.getNow(false));
-            });
-            long served = System.nanoTime();
-            assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
-            writes.awaitMore(100);
-            acknowledged.addAll(writes.acknowledged());
-            return served - killed;
+    /** No follower's election timeout ends before the test would have failed. */
+    @Test
+    @Tag("full")
+    void killedLeaderIsReplacedEachTimeWithoutAnElectionTimeout(@TempDir Path other) throws Exception {
+        try (ServerCluster patient = new ServerCluster(other)) {
+            patient.useElectionTimeout("60m", 2, 3); // server 1 begins the first election
+            patient.startAll();
+            patient.useElectionTimeout("60m", 1);
+
+            for (int round = 0; round < 3; round++) {
+                awaitEqualLogsAndConnections(patient);
+                int leader = patient.awaitLeader();
+                long term = patient.status(leader).path("term").asLong();
+                patient.kill(leader);
+
+                assertThat(patient.status(patient.awaitLeader()).path("term").asLong())
+                        .isGreaterThan(term);
+                patient.start(leader);
+            }
         }
     }
 
+    /** The early pre-vote is sent only once. It fails without a connection, or if the sender lacks entries. */
+    private static void awaitEqualLogsAndConnections(ServerCluster servers) {
+        servers.awaitConnections();
+        Eventually.holds(
+                "equal logs",
+                () -> servers.running().stream()
+                                .map(servers::status)
+                                .flatMap(status -> Stream.of(status.path("lastIndex"), status.path("lastApplied")))
+                                .distinct()
+                                .count()
+                        == 1);
+    }
+
     @Test
+    @Tag("full")
     void noAcknowledgedWriteIsLostWhenAllNodesAreKilledAtOnce() throws Exception {
         List<String> acknowledged;
         try (WriteStream writes = new WriteStream(cluster, cluster.running())) {
@@ -130,6 +157,7 @@ class ServerIT {
     }
 
     @Test
+    @Tag("full")
     void stoppedNodeHasItsDataAfterARestart() throws Exception {
         assertThat(cluster.post(1, "/greeting=hello").statusCode()).isEqualTo(200);
         int follower = cluster.anyFollower();
@@ -143,31 +171,32 @@ class ServerIT {
     }
 
     @Test
-    void nodeWithoutAQuorumAnswers503WithinItsTimeLimit() throws Exception {
+    @Tag("full")
+    void nodeWithoutAQuorumAnswers503() throws Exception {
         assertThat(cluster.post(1, "/greeting=hello").statusCode()).isEqualTo(200);
         cluster.kill(2, 3);
+        assertThat(cluster.once(1, "GET", "/kv/greeting").statusCode()).isEqualTo(503);
+        Eventually.holds(
+                "server 1 to miss the leader",
+                () -> cluster.status(1).path("leader").isNull());
 
-        requireUnavailableInTime("GET", "/kv/greeting");
-        requireUnavailableInTime("POST", "/a=b");
+        requireUnavailable("GET", "/kv/greeting");
+        requireUnavailable("POST", "/a=b");
 
-        assertThat(cluster.get(1, "/status").statusCode()).isEqualTo(200);
+        assertThat(cluster.once(1, "GET", "/status").statusCode()).isEqualTo(200);
         cluster.start(2);
         assertThat(cluster.get(1, "/kv/greeting").body()).isEqualTo("hello");
     }
 
-    private void requireUnavailableInTime(String method, String path) {
-        long fastest = Long.MAX_VALUE;
-        for (int attempt = 0; attempt < 2 || (attempt < ATTEMPTS && fastest > ANSWER_NANOS); attempt++) {
-            long sent = System.nanoTime();
-            HttpResponse<String> answer = cluster.once(1, method, path);
-            fastest = Math.min(fastest, System.nanoTime() - sent);
-            assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(answer.body()).containsPattern("^no (leader|quorum): ").hasLineCount(1);
-        }
-        assertThat(fastest).isLessThan(ANSWER_NANOS);
+    /** The server's own time limit ends the request: the client would give up with an exception. */
+    private void requireUnavailable(String method, String path) {
+        HttpResponse<String> answer = cluster.once(1, method, path);
+        assertThat(answer.statusCode()).isEqualTo(503);
+        assertThat(answer.body()).startsWith("no leader: ").hasLineCount(1);
     }
 
     @Test
+    @Tag("full")
     void nodeThatLostItsDataVotesOnlyAfterItsReadmissionAndNoAcknowledgedWriteIsLost() throws Exception {
         int emptied = cluster.anyFollower();
         List<Integer> others =
@@ -203,7 +232,7 @@ class ServerIT {
     }
 
     private void requireVoteAfterReadmission(int emptied) {
-        cluster.change("POST", "/members/" + emptied + "/readmit", "was re-added before");
+        cluster.administrator().readmit(emptied);
         cluster.awaitVoter(emptied);
         int leader = cluster.awaitLeader();
         cluster.kill(leader == emptied ? cluster.anyBut(emptied) : leader);
@@ -220,6 +249,7 @@ class ServerIT {
     private void requireHeldBy(int id, List<String> keys) {
         HttpResponse<String> answer = cluster.get(id, "/");
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        assertThat(keys).isNotEmpty();
         List<String> lines = keys.stream().map(key -> key + "=\"" + key + "\"").toList();
         assertThat(answer.body().lines().toList()).containsAll(lines);
     }

@@ -7,13 +7,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.RaftNode;
 import io.raftkit.examples.Eventually;
+import io.raftkit.examples.Repeated;
+import io.raftkit.examples.Repeated.Leadership;
+import io.raftkit.examples.Repeated.Refusal;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.KeyValueStore;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.fixtures.Leaders;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +26,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,49 +40,36 @@ class ServerMetricsIT {
         print(sum(len(family.samples) for family in text_string_to_metric_families(open(sys.argv[1]).read())))
         """;
 
-    private final MemoryNetwork network = new MemoryNetwork();
-    private final List<RaftNode> nodes =
-            Stream.of("1", "2", "3").map(this::start).toList();
+    @AutoClose
+    private final TestCluster<KeyValueStore> cluster = TestCluster.start(3, KeyValueStore::new);
+
     private String text = "";
 
-    private RaftNode start(String id) {
-        return RaftNode.builder()
-                .id(NodeId.of(id))
-                .members("1=1", "2=2", "3=3")
-                .stateMachine(new KeyValueStore())
-                .log(new MemoryLogStore())
-                .snapshots(new MemorySnapshotStore())
-                .transport(network.transport(NodeId.of(id)))
-                .build()
-                .start();
-    }
-
     @BeforeEach
-    void scrape() throws Exception {
-        Eventually.holds("the metrics of a leader", () -> {
-            Optional<RaftNode> leader =
-                    nodes.stream().filter(node -> node.status().isLeader()).findFirst();
-            return leader.isPresent() && scrape(leader.get());
-        });
+    void scrape() {
+        text = Repeated.afterChangeOf(() -> Repeated.awaitLeadership(cluster.nodes()), this::scrape);
     }
 
-    /** Returns false if the node loses its leadership meanwhile. */
-    private boolean scrape(RaftNode leader) throws Exception {
+    private String scrape(Leadership leadership) {
+        RaftNode leader = cluster.node(NodeId.of(leadership.leader()));
         try (ServerMetrics metrics = ServerMetrics.of(leader)) {
-            leader.propose(Commands.set("key", Bytes.utf8("value"))).get();
-            leader.snapshot().get();
-            Eventually.holds("metrics of the followers and the snapshot", () -> {
-                text = metrics.scrape().body().toUtf8();
-                return !leader.status().isLeader()
-                        || (text.contains("stage=\"network\"") && text.contains("raftkit_snapshots"));
-            });
-            return leader.status().isLeader();
+            Leaders.propose(cluster::leader, Commands.set("key", Bytes.utf8("value")));
+            leader.snapshot().join();
+            String scraped = Eventually.returns(
+                    "metrics of the followers and the snapshot",
+                    () -> Optional.of(metrics.scrape().body().toUtf8())
+                            .filter(all -> !leads(leader, leadership)
+                                    || (all.contains("stage=\"network\"") && all.contains("raftkit_snapshots"))));
+            if (!leads(leader, leadership)) {
+                throw new Refusal(leader.id() + " has lost its leadership");
+            }
+            return scraped;
         }
     }
 
-    @AfterEach
-    void stop() {
-        nodes.forEach(RaftNode::close);
+    private static boolean leads(RaftNode node, Leadership leadership) {
+        NodeStatus status = node.status();
+        return status.isLeader() && status.term() == leadership.term();
     }
 
     @Test

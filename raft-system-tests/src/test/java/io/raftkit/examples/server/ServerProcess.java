@@ -1,5 +1,7 @@
 package io.raftkit.examples.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Jvm;
 import io.raftkit.examples.Main;
@@ -84,8 +86,8 @@ final class ServerProcess {
         return output;
     }
 
-    /** The text printed so far. */
+    /** The text printed so far, which may end in the middle of a character. */
     String output() throws IOException {
-        return Files.exists(output) ? Files.readString(output) : "";
+        return Files.exists(output) ? new String(Files.readAllBytes(output), UTF_8) : "";
     }
 }

@@ -10,6 +10,7 @@ import io.raftkit.examples.Eventually;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.KeyValueStore;
 import io.raftkit.examples.kv.Queries;
+import io.raftkit.fixtures.Leaders;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
@@ -66,9 +67,9 @@ class SnapshotImportIT {
 
         assertThat(seeded.lastIncluded()).isEqualTo(new LogId(3, 900));
         try (RaftNode first = node(data, RaftNode.builder().id(NodeId.of("1")).members("1=127.0.0.1:6001"))) {
-            Eventually.holds("the only node to lead", () -> first.status().isLeader());
+            awaitLeader(first);
             assertThat(first.status().term()).isGreaterThan(3);
-            Eventually.succeeds("a write", () -> first.propose(Commands.set("new", Bytes.utf8("too"))));
+            Leaders.propose(() -> awaitLeader(first), Commands.set("new", Bytes.utf8("too")));
             assertThat(value(first, "old")).isEqualTo("kept");
             Endpoint second = Endpoint.parse("2=127.0.0.1:6002");
             try (RaftNode joined = node(
@@ -81,6 +82,11 @@ class SnapshotImportIT {
         }
         assertThatThrownBy(() -> new SnapshotImport(self, data).with(file, done -> {}))
                 .hasMessageContaining("server's data");
+    }
+
+    private static RaftNode awaitLeader(RaftNode only) {
+        Eventually.holds("the only node to lead", () -> only.status().isLeader());
+        return only;
     }
 
     private RaftNode node(Path data, RaftNodeBuilder builder) {

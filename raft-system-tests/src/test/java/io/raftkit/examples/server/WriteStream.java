@@ -53,7 +53,7 @@ final class WriteStream implements AutoCloseable {
         while (!closed) {
             int number = cluster.nextNumber();
             String key = "key-" + number;
-            if (cluster.put(servers.get(number % servers.size()), key, key)) {
+            if (cluster.tryPut(servers.get(number % servers.size()), key, key)) {
                 acknowledged.add(key);
             }
         }
