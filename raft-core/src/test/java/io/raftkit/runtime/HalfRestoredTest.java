@@ -146,6 +146,26 @@ class HalfRestoredTest {
         assertThat(cluster.text(reads.get(0))).startsWith("x".repeat(SIZE) + "y");
     }
 
+    /** Otherwise the state would be ahead of the commit index. */
+    @Test
+    void newerSnapshotIsRestoredOnlyWhenItIsKnownToBeCommitted() {
+        Snapshot announced = cluster.get(cluster.leader().snapshot());
+        propose("y");
+        Snapshot next = cluster.get(cluster.node(cluster.follower("n1", "n2")).snapshot());
+        MemorySnapshotStore disk = new MemorySnapshotStore();
+        startThird(new UnreadableOnce(disk, () -> {
+            write(next, disk);
+            cluster.cut("n3", VirtualCluster.ELECTION_TIMEOUT.multipliedBy(2));
+        }));
+        cluster.await(() -> !machine.text().isEmpty());
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        assertThat(cluster.node("n3").status().commitIndex()).isEqualTo(announced.index());
+        assertThat(installed).isEmpty();
+
+        assertThirdHasTheSameState();
+        assertThat(installed).containsExactly(next);
+    }
+
     private static void write(Snapshot snapshot, SnapshotStore target) {
         try (SnapshotStore.Writer writer = target.begin(snapshot.metadata())) {
             Bytes.utf8("x".repeat(SIZE) + "y").writeTo(writer.output());

@@ -373,6 +373,23 @@ class BlockingLogStoreTest {
         assertThat(reports.calls).endsWith("full", "hasRoom");
     }
 
+    /** A node refuses commands while its disk is full, so no write would start another attempt. */
+    @Test
+    void theSearchForSpaceGoesOnAfterAnotherFailure() {
+        DiskReports reports = reopenWithReports();
+        log.pieces = -1;
+        append(1);
+        disk.runAll();
+        log.pieces = 1;
+        log.failing = true;
+        disk.passTime();
+        assertThat(reports.calls).endsWith("synced", "full");
+
+        log.failing = false;
+        disk.passTime();
+        assertThat(reports.calls).endsWith("full", "hasRoom");
+    }
+
     private static long done(List<CompletionStage<Void>> writes) {
         return writes.stream()
                 .filter(write -> write.toCompletableFuture().isDone())

@@ -76,6 +76,9 @@ final class RecordingLog implements BlockingLog {
 
     @Override
     public boolean preallocate() throws IOException {
+        if (failing) {
+            throw new IOException("no allocation");
+        }
         if (pieces < 0) {
             throw new NoSpaceException("no space for later");
         }

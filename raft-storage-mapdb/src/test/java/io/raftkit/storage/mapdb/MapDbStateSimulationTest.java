@@ -1,7 +1,5 @@
 package io.raftkit.storage.mapdb;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.raftkit.model.Bytes;
 import io.raftkit.testkit.simulation.Simulation;
 import java.util.concurrent.TimeUnit;
@@ -14,9 +12,6 @@ import org.junit.jupiter.api.Timeout;
  * -Draftkit.from=1000 -Draftkit.seeds=100}.
  */
 class MapDbStateSimulationTest {
-    private static final long FROM = Long.getLong("raftkit.from", 0);
-    private static final long SEEDS = Long.getLong("raftkit.seeds", 5);
-
     private static Bytes anyCommand(RandomGenerator random) {
         return Bytes.utf8("word" + random.nextInt(30) + (random.nextInt(4) == 0 ? "" : " " + random.nextInt()));
     }
@@ -24,12 +19,11 @@ class MapDbStateSimulationTest {
     @Test
     @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large
     void simulatedClustersKeepAllProperties() {
-        for (long seed = FROM; seed < FROM + SEEDS; seed++) {
-            Simulation simulation = Simulation.of(seed)
-                    .durableStateMachine(directory -> new Words(MapDbState.open(directory, 1 << 18)))
-                    .commands(MapDbStateSimulationTest::anyCommand)
-                    .queries(Words::anyQuery);
-            assertThat(simulation.run().acknowledged()).as("seed %d", seed).isPositive();
-        }
+        Seeds.run(
+                5,
+                seed -> Simulation.of(seed)
+                        .durableStateMachine(directory -> new Words(MapDbState.open(directory, 1 << 18)))
+                        .commands(MapDbStateSimulationTest::anyCommand)
+                        .queries(Words::anyQuery));
     }
 }

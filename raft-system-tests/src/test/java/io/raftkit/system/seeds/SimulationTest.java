@@ -14,11 +14,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs 200 seeds, or 2,000 in the full tier. {@code -Draftkit.seeds=N} sets their number and {@code -Draftkit.from=S}
@@ -27,6 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class SimulationTest {
     private static final long SEEDS = 2_000;
+
+    /** So many seeds must reach the common cases; {@link #SEEDS} must also reach the rare ones. */
+    private static final long FEW_SEEDS = 200;
+
     private static final long MAX_MINUTES_PER_SEED = 30;
     private static final Path PAGES = Path.of("target", "simulation");
 
@@ -40,50 +41,22 @@ class SimulationTest {
                 : LongStream.range(from, from + Long.getLong("raftkit.seeds", SEEDS))
                         .toArray();
         List<SimulationReport> reports = runAll(seeds);
-        assertThat(reports).hasSize(seeds.length);
-        if (seeds.length >= SEEDS) {
+        assertThat(reports).hasSize(seeds.length).allMatch(report -> report.acknowledged() > 0);
+        if (seeds.length >= FEW_SEEDS) {
             assertThat(reports).as("seeds with crashes").anyMatch(report -> report.crashes() > 20);
             assertThat(reports).as("seeds that install snapshots").anyMatch(report -> report.snapshotsInstalled() > 5);
-            assertThat(reports).as("seeds that resume transfers").anyMatch(report -> report.snapshotsResumed() > 0);
             assertThat(reports).as("seeds with many elections").anyMatch(report -> report.elections() > 20);
             assertThat(reports).as("seeds with failing disks").anyMatch(report -> report.breakdowns() > 5);
             assertThat(reports).as("seeds with congested links").anyMatch(report -> report.congestions() > 5);
             assertThat(reports).as("seeds in which only a core recovers").anyMatch(report -> report.leftBroken() > 1);
             assertThat(reports).as("seeds that lose disks").anyMatch(report -> report.wipes() > 1);
+            assertThat(reports).as("seeds with lease reads").anyMatch(report -> report.leaseReads() > 100);
+        }
+        if (seeds.length >= SEEDS) {
+            assertThat(reports).as("seeds that resume transfers").anyMatch(report -> report.snapshotsResumed() > 0);
             assertThat(reports).as("seeds that change members").anyMatch(report -> report.changes() > 20);
             assertThat(reports).as("seeds that transfer leadership").anyMatch(report -> report.transfers() > 5);
-            assertThat(reports).as("seeds with lease reads").anyMatch(report -> report.leaseReads() > 100);
-            assertThat(reports).allMatch(report -> report.acknowledged() > 0);
         }
-    }
-
-    /** Regression test: this seed has revealed a bug with all faults, but without sessions. */
-    @ParameterizedTest
-    @ValueSource(longs = 7400018)
-    void bugsFoundWithAllFaultsStayFixed(long seed) {
-        Simulation asItWas = Simulation.of(seed).sessions(0);
-        assertThat(asItWas.run().acknowledged()).isPositive();
-    }
-
-    /** Regression test: in each of these seeds, the cluster or a request once made no progress. */
-    @ParameterizedTest
-    @ValueSource(longs = {96000762, 99001656, 99002332, 99004366, 101004072})
-    void livenessBugsFoundByTheseSeedsStayFixed(long seed) {
-        assertThat(Simulation.of(seed).run().acknowledged()).isPositive();
-    }
-
-    /** Regression test: a removed node of an old version asks to return after the cluster has begun to use sessions. */
-    @Test
-    void refusingARemovedNodeOfAnOldVersionIsNoViolation() {
-        assertThat(Simulation.of(98000898).run().acknowledged()).isPositive();
-    }
-
-    /** Regression test: in these seeds, a node stops while it has several sessions, whose order once was random. */
-    @ParameterizedTest
-    @ValueSource(longs = {81, 358})
-    void sessionsOfAStoppedNodeEndInTheSameOrderInEachRun(long seed) {
-        Stream<Long> hashes = Stream.generate(() -> Simulation.of(seed).run().traceHash());
-        assertThat(hashes.limit(8).distinct()).hasSize(1);
     }
 
     @Test

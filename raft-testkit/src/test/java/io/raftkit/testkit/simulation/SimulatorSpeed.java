@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.raftkit.model.RaftConfig;
-import io.raftkit.testkit.simulation.Simulation;
-import io.raftkit.testkit.simulation.SimulationReport;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.cluster.FaultSchedule;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;

@@ -100,22 +100,6 @@ public record RunPlan(
                 SessionPlan.draw(random.split(), timeout));
     }
 
-    /** Keeps only crashes, partitions and pauses, on fixed members. */
-    public RunPlan withBasicFaults() {
-        return new RunPlan(
-                settings.with(0, settings.drift()),
-                faults,
-                GreyFailures.Rates.NONE,
-                MembershipChurn.Plan.NONE,
-                0,
-                clients,
-                thinkNanos,
-                durationNanos,
-                StateTriggeredFaults.Plan.NONE,
-                HardwareFaults.Rates.NONE,
-                SessionPlan.NONE);
-    }
-
     /** Replaces the share of clients that have a session. */
     public RunPlan withSessions(double share) {
         return with(settings, clients, durationNanos, share == 0 ? SessionPlan.NONE : sessions.of(share));

@@ -84,13 +84,23 @@ class OraclesTest {
     void aFirstEntryThatNoLogContainsMayBeReplaced() {
         LogMatching oracle = new LogMatching(hashes);
         oracle.written(node(N1, 1), 1);
-        NodeView another = node(N2);
-        LogEntry first = LogEntry.of(new LogId(1, 1), EntryType.COMMAND, 0, Bytes.utf8("another"));
-        another.log().apply(LogWrite.append(List.of(first)), 1);
-        breaks("Log Matching", () -> oracle.written(another, 1));
+        breaks("Log Matching", () -> oracle.written(withAnotherFirstEntry(N2), 1));
 
         oracle.started(node(N1), follower(N1, 0));
-        oracle.written(another, 1);
+        oracle.written(withAnotherFirstEntry(N2), 1);
+    }
+
+    @Test
+    void aFirstEntryMayBeReplacedWhenAllDisksThatHadItAreLost() {
+        LogMatching oracle = new LogMatching(hashes);
+        oracle.written(node(N1, 1), 1);
+        oracle.written(node(N2, 1), 1);
+
+        oracle.wiped(N1);
+        breaks("Log Matching", () -> oracle.written(withAnotherFirstEntry(N3), 1));
+
+        oracle.wiped(N2);
+        oracle.written(withAnotherFirstEntry(N3), 1);
     }
 
     @Test
@@ -296,6 +306,13 @@ class OraclesTest {
     private static NodeView node(NodeId id, long... terms) {
         return new NodeView(
                 id, log(terms), new DiskContents(new Incarnation(new UUID(0, 0)), log(terms), new ArrayDeque<>()));
+    }
+
+    private static NodeView withAnotherFirstEntry(NodeId id) {
+        NodeView node = node(id);
+        LogEntry first = LogEntry.of(new LogId(1, 1), EntryType.COMMAND, 0, Bytes.utf8("another"));
+        node.log().apply(LogWrite.append(List.of(first)), 1);
+        return node;
     }
 
     private static NodeView voter(long term, @Nullable NodeId votedFor) {
