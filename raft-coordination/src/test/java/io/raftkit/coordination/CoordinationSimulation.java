@@ -1,5 +1,6 @@
 package io.raftkit.coordination;
 
+import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -12,8 +13,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applications on three machines that fail in every way use a leadership, a semaphore and a counter. In the end, the
@@ -108,6 +113,9 @@ public final class CoordinationSimulation implements LongConsumer {
             if (counted < added || counted > proposed) {
                 violated("Counted Once", counted + " instead of " + added + " to " + proposed);
             }
+            if (added == 0) {
+                violated("Liveness", "none of " + proposed + " additions to the counter succeeded");
+            }
             int left = claims(machine);
             if (left > 0) {
                 violated("Nothing Left", left + " claims are left");
@@ -177,7 +185,7 @@ public final class CoordinationSimulation implements LongConsumer {
                 machine.later(machines.upTo(2_000), () -> wanted.cancel(false));
             }
             Runnable next = () -> useForever(machine, name, lock, permits);
-            var unused = wanted.whenComplete((held, failure) -> {
+            whenDone(wanted, (held, failure) -> {
                 if (failure != null) {
                     machine.later(machines.upTo(1_000), next);
                     return;
@@ -248,10 +256,25 @@ public final class CoordinationSimulation implements LongConsumer {
 
         private void count(Machines.Machine machine, Counter counter) {
             proposed++;
-            var unused = counter.addAndGetAsync(1).whenComplete((value, failure) -> {
+            whenDone(counter.addAndGetAsync(1), (value, failure) -> {
                 added += failure == null ? 1 : 0;
                 if (!isOver) {
                     machine.later(machines.upTo(300), () -> count(machine, counter));
+                }
+            });
+        }
+
+        /** Runs a callback. Reports failures that no fault explains, and exceptions, which the future would hide. */
+        private <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
+            var unused = future.whenComplete((result, failure) -> {
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                if (cause != null && !(cause instanceof RaftException || cause instanceof CancellationException)) {
+                    violated("No Unexpected Error", "a request failed with " + cause);
+                }
+                try {
+                    callback.accept(result, failure);
+                } catch (RuntimeException e) {
+                    violated("No Unexpected Error", "the application failed with " + e);
                 }
             });
         }

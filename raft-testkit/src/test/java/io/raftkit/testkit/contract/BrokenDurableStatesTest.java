@@ -7,6 +7,7 @@ import io.raftkit.spi.DurableStateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -105,7 +106,10 @@ class BrokenDurableStatesTest {
 
     @Test
     void aCorrectOnePasses() {
-        assertThat(ContractRun.of(Correct.class).failures()).isEmpty();
-        assertThat(ContractRun.of(CorrectOnRealFiles.class).failures()).isEmpty();
+        for (Class<?> contract : List.of(Correct.class, CorrectOnRealFiles.class)) {
+            ContractRun run = ContractRun.of(contract);
+            assertThat(run.failures()).isEmpty();
+            assertThat(run.passed()).as("checks of %s that ran", contract).isPositive();
+        }
     }
 }

@@ -58,6 +58,9 @@ class StoresInSimulationTest {
             try {
                 var unused = run(seed, flaw);
             } catch (AssertionError found) {
+                assertThat(run(seed, Flaw.NONE).acknowledged())
+                        .as("seed %d without the flaw", seed)
+                        .isPositive();
                 return Objects.requireNonNull(found.getMessage());
             }
         }

@@ -113,6 +113,7 @@ class CheckerStressTest {
     @ParameterizedTest
     @MethodSource("kinds")
     void theLogDecidesAboutUnknownOutcomes(Kind kind) {
+        int wrong = 0;
         for (int seed = 0; seed < CASES; seed++) {
             RandomGenerator random = new SplittableRandom(seed);
             RandomHistories histories =
@@ -138,9 +139,11 @@ class CheckerStressTest {
                         .as("seed %d, %d mutations, in order: %s", seed, mutations, history.toText())
                         .isEqualTo(inOrder);
                 assertThat(mutations > 0 || inOrder).isTrue();
+                wrong += some ? 0 : 1;
                 history = RandomHistories.mutate(history, random);
             }
         }
+        assertThat(wrong).isBetween(CASES / 5, 2 * CASES);
     }
 
     @ParameterizedTest

@@ -118,10 +118,10 @@ class ClientHistoryTest {
 
         History history = histories.get(0);
         assertThat(history.operations()).hasSizeGreaterThanOrEqualTo((int) report.acknowledged());
-        assertThat(history.keys()).isSubsetOf("a", "b", "c");
+        assertThat(history.keys()).containsExactlyInAnyOrder("a", "b", "c");
         assertThat(History.parse(history.toText())).isEqualTo(history);
         Verdict verdict = Checker.linearizable(Models.keyValues()).check(history);
-        assertThat(verdict.result()).isNotEqualTo(Verdict.Result.NOT_LINEARIZABLE);
+        assertThat(verdict.result()).isEqualTo(Verdict.Result.LINEARIZABLE);
     }
 
     @Test

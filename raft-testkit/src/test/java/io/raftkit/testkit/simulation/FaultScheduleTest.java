@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** All faults pass through the schedule, and each can be left out. */
@@ -35,6 +36,7 @@ class FaultScheduleTest {
 
     @Test
     void equalSetsOfFaultsGiveEqualRuns() {
+        int kept = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             SimulationRun whole = brief(seed).prepare();
             whole.run();
@@ -52,12 +54,21 @@ class FaultScheduleTest {
             assertThat(brief(seed).only(Reduction.NONE.keeping(half)).run())
                     .isEqualTo(SimulationReport.of(harmless.cluster()));
             assertThat(half).containsAll(faults(harmless));
+            kept += faults(harmless).size();
         }
+        assertThat(kept).as("faults in the runs with half of them").isPositive();
     }
 
     /** Disks may still fail, and half of the nodes to which that happens crash. */
     @Test
     void withoutFaultsNoNodeWithAGoodDiskCrashesAndNoMemberChanges() {
+        List<SimulationReport> withFaults =
+                LongStream.range(0, SEEDS).mapToObj(seed -> brief(seed).run()).toList();
+        assertThat(withFaults)
+                .anyMatch(report -> report.crashes() > report.breakdowns())
+                .anyMatch(report -> report.wipes() > 0)
+                .anyMatch(report -> report.changes() > 0);
+
         for (long seed = 0; seed < SEEDS; seed++) {
             SimulationReport report = brief(seed).only("none").run();
 

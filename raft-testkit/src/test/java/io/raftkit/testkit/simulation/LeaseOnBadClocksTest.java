@@ -78,6 +78,7 @@ class LeaseOnBadClocksTest {
             NodeId next = nextLeader(cluster, old);
             CompletableFuture<Bytes> written = cluster.proposeAt(next, "b");
             cluster.runUntil("a write", written::isDone);
+            assertThat(written).isCompleted();
             CompletableFuture<Bytes> read = cluster.queryAt(old, Consistency.LEASE);
             cluster.runUntil("an answer", read::isDone);
             return Optional.empty();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Two of three disks are lost, and the third begins a new cluster. */
 class RecoveredClusterTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(200);
+    private static final int COMMANDS = 40;
     private static final NodeId SURVIVOR = NodeId.of("n1");
     private static final NodeId JOINER = NodeId.of("n2");
 
@@ -31,9 +33,10 @@ class RecoveredClusterTest {
 
     @Test
     void aJoinerThatCrashesHalfWayBesideAnOldMemberBelongsToTheNewClusterOrToNone() {
+        int halfWay = 0;
         for (long seed = 0; seed < 30; seed++) {
             Cluster cluster = Simulation.cluster(3, seed, SMALL_MESSAGES);
-            for (int i = 0; i < 40; i++) {
+            for (int i = 0; i < COMMANDS; i++) {
                 cluster.propose("command " + i);
             }
             cluster.untilAllAgree();
@@ -44,6 +47,7 @@ class RecoveredClusterTest {
             cluster.join(JOINER);
             for (int crashes = 0; crashes < 10; crashes++) {
                 cluster.runFor(Duration.ofMillis(5 + (seed + 3L * crashes) % 30));
+                halfWay += isCatchingUp(cluster) ? 1 : 0;
                 cluster.crash(JOINER);
                 cluster.restart(JOINER);
                 assertThat(cluster.status(JOINER).configuration().clusterId()).isIn(ClusterId.NONE, recovered);
@@ -56,6 +60,13 @@ class RecoveredClusterTest {
             assertThat(cluster.readAt(JOINER)).isEqualTo("last");
             assertThat(cluster.status(OLD_MEMBER).leader()).isNull();
         }
+        assertThat(halfWay).as("crashes while the joiner catches up").isPositive();
+    }
+
+    /** Whether the joiner follows the survivor, but lacks entries of the old cluster. */
+    private static boolean isCatchingUp(Cluster cluster) {
+        NodeStatus joiner = cluster.status(JOINER);
+        return SURVIVOR.equals(joiner.leader()) && joiner.lastIndex() < COMMANDS;
     }
 
     private static ClusterId recover(Cluster cluster) {

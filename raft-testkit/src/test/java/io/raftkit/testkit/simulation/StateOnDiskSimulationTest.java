@@ -2,15 +2,15 @@ package io.raftkit.testkit.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
-import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.contract.SavedStateMachine;
+import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,38 +22,12 @@ import org.junit.jupiter.api.Timeout;
 @Tag("full")
 class StateOnDiskSimulationTest {
     private static final long FROM = Long.getLong("raftkit.from", 0);
-    private static final long SEEDS = Long.getLong("raftkit.seeds", 100);
-
-    /** Keeps the last command. */
-    private static final class Register implements StateMachine {
-        private Bytes value = Bytes.EMPTY;
-
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            Bytes previous = value;
-            value = Bytes.copyOf(command.toByteArray());
-            return previous;
-        }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return value;
-        }
-
-        @Override
-        public Capture capture() {
-            return value::writeTo;
-        }
-
-        @Override
-        public void restore(InputStream source) throws IOException {
-            value = Bytes.wrap(source.readAllBytes());
-        }
-    }
+    private static final long DEFAULT_SEEDS = 100;
+    private static final long SEEDS = Long.getLong("raftkit.seeds", DEFAULT_SEEDS);
 
     private static DurableStateMachine open(Path directory) {
         try {
-            return new SavedStateMachine(new Register(), directory);
+            return new SavedStateMachine(SystemUnderTest.standard().machines().apply(directory), directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -62,13 +36,16 @@ class StateOnDiskSimulationTest {
     @Test
     @Timeout(value = 365, unit = TimeUnit.DAYS) // the number of seeds may be large
     void everyPropertyHoldsInEverySeed() {
-        for (long seed = FROM; seed < FROM + SEEDS; seed++) {
-            assertThat(Simulation.of(seed)
-                            .durableStateMachine(StateOnDiskSimulationTest::open)
-                            .run()
-                            .acknowledged())
-                    .as("seed %d", seed)
-                    .isPositive();
+        List<SimulationReport> reports = LongStream.range(FROM, FROM + SEEDS)
+                .mapToObj(seed -> Simulation.of(seed)
+                        .durableStateMachine(StateOnDiskSimulationTest::open)
+                        .run())
+                .distinct() // a replay runs the same seed each time
+                .toList();
+        assertThat(reports).isNotEmpty().allMatch(report -> report.acknowledged() > 0);
+        if (reports.size() >= DEFAULT_SEEDS) {
+            assertThat(reports).as("seeds with crashes").anyMatch(report -> report.crashes() > 5);
+            assertThat(reports).as("seeds that install snapshots").anyMatch(report -> report.snapshotsInstalled() > 0);
         }
     }
 }
