@@ -86,6 +86,7 @@ final class Tidiness {
         return file.startsWith("raft-examples/")
                 || file.startsWith("raft-bench/")
                 || file.startsWith("raft-client/") // never runs in virtual time
+                || file.endsWith("/testkit/cluster/TestCluster.java") // waits for nodes in real time
                 || file.endsWith("IT.java")
                 || (file.contains("src/test/") && !file.endsWith("Test.java"))
                 || file.matches(".*/io/raftkit/(?:runtime|transport/netty)/\\w*Loops?\\.java");

@@ -192,8 +192,8 @@ public final class TestCluster<S> implements AutoCloseable {
 
     /**
      * Starts a node again, with a new state machine, on the log and the snapshots that it had. Does not wait until it
-     * has caught up: {@link #awaitApplied} does. If it cannot start, this throws what {@link RaftNode#start} throws, and
-     * you can try again.
+     * has caught up: {@link #awaitApplied} does. If it cannot start, this throws what {@link RaftNode#start} throws,
+     * and you can try again.
      *
      * @return the new node
      * @throws IllegalStateException if it still runs
