@@ -5,9 +5,20 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.GeneralCodingRules.ACCESS_STANDARD_STREAMS;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static io.raftkit.system.structure.Layer.API;
+import static io.raftkit.system.structure.Layer.BENCH;
+import static io.raftkit.system.structure.Layer.CONSENSUS;
+import static io.raftkit.system.structure.Layer.ERROR;
+import static io.raftkit.system.structure.Layer.EXAMPLES;
+import static io.raftkit.system.structure.Layer.MODEL;
+import static io.raftkit.system.structure.Layer.NETTY;
+import static io.raftkit.system.structure.Layer.ROOT;
+import static io.raftkit.system.structure.Layer.SPI;
+import static io.raftkit.system.structure.Layer.STORE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -29,7 +40,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,9 +52,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The layers of the design, the boundary of the API, and dependencies that are forbidden. */
+/** The layers of the design, the boundaries of the API and of the modules, and dependencies that are forbidden. */
 class ArchitectureTest {
-    private static final String ROOT = "io.raftkit";
+    private static final Path PROJECT = Path.of("").toAbsolutePath().resolve("..");
+
+    private static final List<String> MODULES = Stream.of(PROJECT.toFile().list())
+            .filter(name -> Files.isDirectory(PROJECT.resolve(name).resolve("src/main/java")))
+            .toList();
 
     private static final JavaClasses ALL = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -59,7 +76,7 @@ class ArchitectureTest {
 
     private static final JavaClasses OURS = ALL.that(HAND_WRITTEN);
 
-    private static final JavaClasses LIBRARIES = OURS.that(not(resideInAPackage(ROOT + ".examples..")));
+    private static final JavaClasses LIBRARIES = OURS.that(not(EXAMPLES.within().or(BENCH.within())));
 
     /** Programs use the public types of these packages, so those stay compatible. All other packages are internal. */
     private static final Set<String> API_PACKAGES = Set.of(
@@ -101,107 +118,32 @@ class ArchitectureTest {
             "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.WriteQueue",
             "io.raftkit.spi.SnapshotStore uses io.raftkit.store.NonResumablePartial");
 
+    /**
+     * The internal types of other modules that each module uses, below the root package; {@code *} stands for the
+     * types of a package. The modules that are not listed use only the API of others.
+     */
+    private static final Map<String, Set<String>> SHARED = Map.of(
+            "raft-client",
+            Set.of("session.SessionRequest", "transport.netty.wire.*", "transport.netty.tls.PlainText"),
+            "raft-testkit",
+            Set.of(
+                    "consensus.Effect",
+                    "consensus.Input",
+                    "consensus.RaftCore",
+                    "consensus.RecoveredState",
+                    "session.SessionRequest"),
+            "raft-bench",
+            Set.of("consensus.Effect", "consensus.Input", "consensus.RaftCore", "consensus.RecoveredState"),
+            "raft-examples",
+            Set.of("testkit.simulation.page.PageParts"));
+
     private static final Pattern FIRST_PARAGRAPH = Pattern.compile("(?s)/\\*\\*.*?(?:\\n \\*\\n|<p|\\*/)");
 
     private static final Pattern BANNED_NAME = Pattern.compile(
             "(?:Abstract|Base|Default)(?:[A-Z].*)?|.*(?:Impl|Manager|Helper|Utils?|Abstract|Default|Base|Data|Info)");
 
-    private static final Layer MODEL = layer("model..");
-    private static final Layer ERROR = layer("error..", MODEL);
-    private static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
-    private static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
-    private static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
-    private static final Layer MACHINES = layer("machines..", MODEL, ERROR);
-    private static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
-    private static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION);
-    private static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME);
-    private static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API);
-    private static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
-    private static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
-    private static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
-    private static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC);
-    private static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, SESSION, API, CODEC, NETTY);
-    private static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI);
-    private static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI);
-    private static final Layer COORDINATION =
-            layer("coordination..", MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);
-    private static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
-    private static final Layer TESTKIT =
-            layer("testkit..", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME, API, RECOVERY, MEMORY, CODEC);
-    private static final Layer EXAMPLES = layer(
-            "examples..",
-            MODEL,
-            ERROR,
-            SPI,
-            API,
-            RECOVERY,
-            CODEC,
-            MEMORY,
-            NETTY,
-            CLIENT,
-            MAPDB,
-            SNAPSHOT,
-            COORDINATION,
-            METRICS,
-            TESTKIT);
-
-    /**
-     * Packages with the same allowed dependencies.
-     *
-     * @param packages an ArchUnit pattern below the root package
-     * @param mayUse the other layers that it may depend on
-     */
-    record Layer(String packages, List<Layer> mayUse) {
-        DescribedPredicate<JavaClass> within() {
-            return resideInAPackage(packages.isEmpty() ? ROOT : ROOT + "." + packages);
-        }
-
-        /** Classes of this project that the layer must not depend on. */
-        DescribedPredicate<JavaClass> forbidden() {
-            DescribedPredicate<JavaClass> allowed = within();
-            for (Layer layer : mayUse) {
-                allowed = allowed.or(layer.within());
-            }
-            return resideInAPackage(ROOT + "..").and(not(allowed)).as("belong to none of " + mayUse);
-        }
-
-        @Override
-        public String toString() {
-            return packages.isEmpty() ? ROOT : packages;
-        }
-    }
-
-    private static Layer layer(String packages, Layer... mayUse) {
-        return new Layer(packages, List.of(mayUse));
-    }
-
-    static List<Layer> layers() {
-        return List.of(
-                MODEL,
-                ERROR,
-                CONSENSUS,
-                SPI,
-                STORE,
-                MACHINES,
-                SESSION,
-                RUNTIME,
-                API,
-                TYPED,
-                RECOVERY,
-                CODEC,
-                MEMORY,
-                NETTY,
-                CLIENT,
-                MAPDB,
-                SNAPSHOT,
-                COORDINATION,
-                METRICS,
-                TESTKIT,
-                EXAMPLES);
-    }
-
     @ParameterizedTest
-    @MethodSource("layers")
+    @MethodSource("io.raftkit.system.structure.Layer#all")
     void layerUsesOnlyAllowedLayers(Layer layer) {
         noClasses()
                 .that(layer.within())
@@ -221,10 +163,17 @@ class ArchitectureTest {
         assertThat(uses).containsExactlyInAnyOrderElementsOf(USES_OF_STORE);
     }
 
+    /** The rules cannot check a module that is missing from the class path. */
+    @Test
+    void everyModuleIsChecked() {
+        assertThat(OURS.stream().map(ArchitectureTest::moduleOf).distinct())
+                .containsExactlyInAnyOrderElementsOf(MODULES);
+    }
+
     @Test
     void everyPackageBelongsToALayer() {
         DescribedPredicate<JavaClass> placed = resideInAPackage("none");
-        for (Layer layer : layers()) {
+        for (Layer layer : Layer.all()) {
             placed = placed.or(layer.within());
         }
         assertThat(OURS)
@@ -236,7 +185,7 @@ class ArchitectureTest {
 
     /**
      * Cycles are allowed only between an API package and the internal packages below it, which use its types, and
-     * through {@link #USES_OF_STORE}.
+     * through {@link #USES_OF_STORE}. The main class of raft-bench starts commands that use its package.
      */
     @Test
     void packagesDoNotDependOnEachOtherInCycles() {
@@ -246,7 +195,9 @@ class ArchitectureTest {
                 rule = rule.ignoreDependency(resideInAPackage(api + ".."), resideInAPackage(api));
             }
         }
-        rule.ignoreDependency(SPI.within(), STORE.within()).check(OURS);
+        rule.ignoreDependency(SPI.within(), STORE.within())
+                .ignoreDependency(name(ROOT + ".bench.Main"), BENCH.within())
+                .check(OURS);
     }
 
     @Test
@@ -314,10 +265,7 @@ class ArchitectureTest {
 
     @Test
     void librariesDoNotWriteToStandardStreams() {
-        noClasses()
-                .that(not(resideInAnyPackage(ROOT + ".examples..", ROOT + ".bench..")))
-                .should(ACCESS_STANDARD_STREAMS)
-                .check(OURS);
+        noClasses().should(ACCESS_STANDARD_STREAMS).check(LIBRARIES);
     }
 
     @Test
@@ -361,19 +309,71 @@ class ArchitectureTest {
                 .isEqualTo(RELEASED_LEAKS);
     }
 
-    private static boolean saysInternal(String packageName) throws IOException {
-        Path project = Path.of("").toAbsolutePath().getParent();
-        Path file = Path.of("src/main/java", packageName.split("\\.")).resolve("package-info.java");
-        try (Stream<Path> modules = Files.list(project)) {
-            Path source = modules.map(module -> module.resolve(file))
-                    .filter(Files::exists)
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("no module has " + file));
-            return FIRST_PARAGRAPH
-                    .matcher(Files.readString(source))
-                    .results()
-                    .anyMatch(paragraph -> paragraph.group().contains("Internal"));
+    @Test
+    void modulesUseOnlyTheInternalTypesThatAreSharedWithThem() {
+        Map<String, Set<String>> used = new TreeMap<>();
+        for (JavaClass type : OURS) {
+            String module = moduleOf(type);
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(use -> use.getTargetClass().getBaseComponentType())
+                    .filter(target -> OURS.contain(target.getName()) && !isApi(target))
+                    .filter(target -> !moduleOf(target).equals(module))
+                    .forEach(target ->
+                            used.computeIfAbsent(module, key -> new TreeSet<>()).add(nameInShared(module, target)));
         }
+        assertThat(used)
+                .as("Internal types of other modules, by the module that uses them. For a new one, use the API or"
+                        + " add it to SHARED and to docs/ARCHITECTURE.md; for one that is gone, shorten both")
+                .isEqualTo(SHARED);
+    }
+
+    /** The type's package if all of that is shared with the module, otherwise its top-level type. */
+    private static String nameInShared(String module, JavaClass type) {
+        String name = type.getName().substring(ROOT.length() + 1).replaceFirst("\\$.*", "");
+        String wholePackage = name.replaceFirst("\\w+$", "*");
+        return SHARED.getOrDefault(module, Set.of()).contains(wholePackage) ? wholePackage : name;
+    }
+
+    @Test
+    void sharedPartOfTheTransportDoesNotUseTheRest() {
+        DescribedPredicate<JavaClass> wire = resideInAPackage(ROOT + ".transport.netty.wire");
+        noClasses()
+                .that(wire)
+                .should()
+                .dependOnClassesThat(NETTY.within().and(not(wire)))
+                .check(OURS);
+    }
+
+    /** {@code NamedAccess} implements {@code RaftAccess}, so an internal package for it would close a cycle. */
+    @Test
+    void rootPackageAndSpiShowOnlyTheApi() {
+        assertThat(OURS.that(API.within().or(SPI.within())))
+                .hasSizeGreaterThan(20)
+                .filteredOn(type -> type.isTopLevelClass() && !isApi(type))
+                .extracting(JavaClass::getName)
+                .as("classes that belong in an internal package")
+                .containsExactly("io.raftkit.NamedAccess");
+    }
+
+    private static boolean saysInternal(String packageName) throws IOException {
+        return FIRST_PARAGRAPH
+                .matcher(Files.readString(PROJECT.resolve(descriptionOf(packageName))))
+                .results()
+                .anyMatch(paragraph -> paragraph.group().contains("Internal"));
+    }
+
+    private static String moduleOf(JavaClass type) {
+        return descriptionOf(type.getPackageName()).getName(0).toString();
+    }
+
+    /** The package's package-info.java, relative to the project. No package is split between modules. */
+    private static Path descriptionOf(String packageName) {
+        Path file = Path.of("src/main/java", packageName.split("\\.")).resolve("package-info.java");
+        return MODULES.stream()
+                .map(module -> Path.of(module).resolve(file))
+                .filter(source -> Files.exists(PROJECT.resolve(source)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no module has " + file));
     }
 
     /** Whether programs may use the type: it can be accessed, and it or its package is listed as API. */

@@ -1,0 +1,109 @@
+package io.raftkit.system.structure;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.util.List;
+
+/**
+ * Packages with the same allowed dependencies.
+ *
+ * @param packages an ArchUnit pattern below the root package
+ * @param mayUse the other layers that it may depend on
+ */
+record Layer(String packages, List<Layer> mayUse) {
+    static final String ROOT = "io.raftkit";
+
+    static final Layer MODEL = layer("model..");
+    static final Layer ERROR = layer("error..", MODEL);
+    static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
+    static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
+    static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
+    static final Layer MACHINES = layer("machines..", MODEL, ERROR);
+    static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
+    static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION);
+    static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME);
+    static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API);
+    static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
+    static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC);
+    static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, SESSION, API, CODEC, NETTY);
+    static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer COORDINATION = layer("coordination", MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);
+    static final Layer STARTER = layer("coordination.spring..", MODEL, SPI, API, NETTY, COORDINATION);
+    static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
+    static final Layer TESTKIT =
+            layer("testkit..", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME, API, RECOVERY, MEMORY, CODEC);
+    static final Layer EXAMPLES = layer(
+            "examples..",
+            MODEL,
+            ERROR,
+            SPI,
+            API,
+            RECOVERY,
+            CODEC,
+            MEMORY,
+            NETTY,
+            CLIENT,
+            MAPDB,
+            SNAPSHOT,
+            COORDINATION,
+            METRICS,
+            TESTKIT);
+    static final Layer BENCH = layer(
+            "bench..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME, API, CODEC, MEMORY, NETTY, CLIENT, MAPDB, SNAPSHOT,
+            METRICS);
+
+    private static Layer layer(String packages, Layer... mayUse) {
+        return new Layer(packages, List.of(mayUse));
+    }
+
+    static List<Layer> all() {
+        return List.of(
+                MODEL,
+                ERROR,
+                CONSENSUS,
+                SPI,
+                STORE,
+                MACHINES,
+                SESSION,
+                RUNTIME,
+                API,
+                TYPED,
+                RECOVERY,
+                CODEC,
+                MEMORY,
+                NETTY,
+                CLIENT,
+                MAPDB,
+                SNAPSHOT,
+                COORDINATION,
+                STARTER,
+                METRICS,
+                TESTKIT,
+                EXAMPLES,
+                BENCH);
+    }
+
+    DescribedPredicate<JavaClass> within() {
+        return resideInAPackage(packages.isEmpty() ? ROOT : ROOT + "." + packages);
+    }
+
+    /** Classes of this project that the layer must not depend on. */
+    DescribedPredicate<JavaClass> forbidden() {
+        DescribedPredicate<JavaClass> allowed = within();
+        for (Layer layer : mayUse) {
+            allowed = allowed.or(layer.within());
+        }
+        return resideInAPackage(ROOT + "..").and(not(allowed)).as("belong to none of " + mayUse);
+    }
+
+    @Override
+    public String toString() {
+        return packages.isEmpty() ? ROOT : packages;
+    }
+}
