@@ -41,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -56,7 +57,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ArchitectureTest {
     private static final Path PROJECT = Path.of("").toAbsolutePath().resolve("..");
 
-    private static final List<String> MODULES = Stream.of(PROJECT.toFile().list())
+    private static final List<String> MODULES = Stream.of(
+                    Objects.requireNonNull(PROJECT.toFile().list()))
             .filter(name -> Files.isDirectory(PROJECT.resolve(name).resolve("src/main/java")))
             .toList();
 
