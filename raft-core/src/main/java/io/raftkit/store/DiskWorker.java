@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Decides when the log is worked on, and on which thread: opens it, drains the queue on the disk loop, and closes it.
  *
  * <p>Its lock is held while the log opens, changes, syncs or closes, because {@link #close} may be called on any
- * thread. It also guards the {@link GroupCommit}.
+ * thread. It also guards the {@code GroupCommit}.
  */
 public final class DiskWorker {
     private final ReentrantLock disk = new ReentrantLock();
