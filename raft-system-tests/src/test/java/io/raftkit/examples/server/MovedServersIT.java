@@ -81,7 +81,7 @@ class MovedServersIT {
         cluster.awaitVoter(4);
         cluster.administrator().transferLeadershipTo(4);
         cluster.move(3);
-
+        cluster.useElectionTimeout("500ms", 3); // it searches for the leader after five of them
         cluster.start(3);
 
         Eventually.holds(

@@ -111,7 +111,9 @@ class ServerIT {
     @Tag("full")
     void killedLeaderIsReplacedEachTimeWithoutAnElectionTimeout(@TempDir Path other) throws Exception {
         try (ServerCluster patient = new ServerCluster(other)) {
-            patient.useElectionTimeout("60m", 2, 3); // server 1 begins the first election
+            // Server 1 begins the first election. It must not step down in a pause: the others would still trust it.
+            patient.useElectionTimeout("6s", 1);
+            patient.useElectionTimeout("60m", 2, 3);
             patient.startAll();
             patient.useElectionTimeout("60m", 1);
 
