@@ -10,8 +10,10 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Published;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.IndexedAnswer;
+import io.raftkit.runtime.NodeMonitor;
 import io.raftkit.runtime.NodeRuntime;
+import io.raftkit.runtime.request.ClientRequests;
+import io.raftkit.runtime.request.IndexedAnswer;
 import io.raftkit.spi.NodeObserver;
 import io.raftkit.spi.SessionLink;
 import java.util.List;
@@ -41,9 +43,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftNode implements RaftAccess, AutoCloseable {
     private final NodeRuntime runtime;
+    private final ClientRequests requests;
+    private final NodeMonitor monitor;
 
     RaftNode(NodeRuntime runtime) {
         this.runtime = runtime;
+        this.requests = runtime.requests();
+        this.monitor = runtime.monitor();
     }
 
     /** Creates a builder without settings. */
@@ -68,7 +74,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
 
     /** The id of this node. */
     public NodeId id() {
-        return runtime.id();
+        return monitor.id();
     }
 
     /**
@@ -88,7 +94,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      *     carry
      */
     public CompletableFuture<Bytes> propose(Bytes command) {
-        return runtime.propose(command);
+        return requests.propose(command);
     }
 
     /**
@@ -103,7 +109,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * @throws IllegalArgumentException if the command is too long for {@link #propose}
      */
     public CompletableFuture<Applied> apply(Bytes command) {
-        return runtime.apply(command);
+        return requests.apply(command);
     }
 
     /** Queries the state machine linearizably: the state contains every write acknowledged before, by any node. */
@@ -121,10 +127,10 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     @Override
     public CompletableFuture<Bytes> query(Bytes query, Consistency consistency) {
         return switch (consistency.kind()) {
-            case READ_INDEX -> runtime.read(query, false);
-            case LEASE_READ -> runtime.read(query, true);
-            case MIN_INDEX -> runtime.readAt(consistency.bound(), query);
-            case MAX_STALENESS -> runtime.readWithin(consistency.bound(), query);
+            case READ_INDEX -> requests.read(query, false);
+            case LEASE_READ -> requests.read(query, true);
+            case MIN_INDEX -> requests.readAt(consistency.bound(), query);
+            case MAX_STALENESS -> requests.readWithin(consistency.bound(), query);
         };
     }
 
@@ -135,12 +141,12 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
 
     @Override
     public CompletableFuture<List<Published>> events(long index) {
-        return runtime.events(index);
+        return requests.events(index);
     }
 
     @Override
     public SessionLink sessions() {
-        return runtime;
+        return runtime.sessions();
     }
 
     /**
@@ -167,7 +173,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      *     target} was derived from
      */
     public CompletableFuture<Long> changeMembership(Configuration target, long expectedConfigurationIndex) {
-        return runtime.changeMembership(target, expectedConfigurationIndex, false);
+        return requests.changeMembership(target, expectedConfigurationIndex, false);
     }
 
     /** Hands leadership over to the most suitable voter. See {@link #transferLeadership(NodeId)}. */
@@ -188,7 +194,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     private CompletableFuture<Void> transfer(@Nullable NodeId target, boolean mayForward) {
-        return runtime.transferLeadership(target, mayForward).thenApply(index -> null);
+        return requests.transferLeadership(target, mayForward).thenApply(index -> null);
     }
 
     /**
@@ -199,12 +205,12 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
         return new Administration() {
             @Override
             public CompletableFuture<NodeStatus> status() {
-                return CompletableFuture.completedFuture(runtime.status());
+                return CompletableFuture.completedFuture(monitor.status());
             }
 
             @Override
             public CompletableFuture<Long> changeMembership(Configuration target, long expectedConfigurationIndex) {
-                return runtime.changeMembership(target, expectedConfigurationIndex, true);
+                return requests.changeMembership(target, expectedConfigurationIndex, true);
             }
 
             @Override
@@ -227,7 +233,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * try again.
      */
     public CompletableFuture<Snapshot> snapshot() {
-        return runtime.snapshot();
+        return requests.snapshot();
     }
 
     /**
@@ -236,12 +242,12 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * @throws IllegalStateException if it was never started
      */
     public NodeStatus status() {
-        return runtime.status();
+        return monitor.status();
     }
 
     /** Whether this node runs and can serve clients, and if not, why: for health probes and operators. */
     public NodeHealth health() {
-        return runtime.health();
+        return monitor.health();
     }
 
     /**
@@ -251,7 +257,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * @throws IllegalStateException if it was never started
      */
     public NodeGauges gauges() {
-        return runtime.gauges();
+        return monitor.gauges();
     }
 
     /**
@@ -261,12 +267,12 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * @param observer {@link NodeObserver#NONE} to stop reporting
      */
     public void observe(NodeObserver observer) {
-        runtime.observe(observer);
+        monitor.observe(observer);
     }
 
     /** The failure that has stopped the node; empty if it has not failed. */
     public Optional<Throwable> failure() {
-        return runtime.failure();
+        return monitor.failure();
     }
 
     /**

@@ -10,6 +10,7 @@ import io.raftkit.runtime.NodePorts;
 import io.raftkit.runtime.NodeRuntime;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoops;
@@ -220,15 +221,15 @@ public final class RaftNodeBuilder {
         RandomGenerator source = random == null ? new SplittableRandom(new SecureRandom().nextLong()) : random;
         NodeSettings settings =
                 new NodeSettings(group, self, members, joinAs, config, source, isNonBlocking, linger, levels);
-        StateMachine machine = required(stateMachine, "stateMachine");
-        if (isNonBlocking && machine instanceof DurableStateMachine) {
+        ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
+        if (isNonBlocking && application.isOnDisk()) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");
         }
         NodePorts ports = new NodePorts(
-                machine,
+                application,
                 required(log, "log"),
                 required(snapshots, "snapshots"),
-                snapshotPolicy == null ? defaultPolicy(machine) : snapshotPolicy,
+                snapshotPolicy == null ? defaultPolicy(application) : snapshotPolicy,
                 required(transport, "transport"),
                 loops == null ? new ThreadEventLoops() : loops,
                 listener,
@@ -236,8 +237,8 @@ public final class RaftNodeBuilder {
         return new RaftNode(new NodeRuntime(settings, ports));
     }
 
-    private SnapshotPolicy defaultPolicy(StateMachine machine) {
-        return machine instanceof DurableStateMachine ? since -> false : SnapshotPolicy.of(config);
+    private SnapshotPolicy defaultPolicy(ApplicationState application) {
+        return application.isOnDisk() ? since -> false : SnapshotPolicy.of(config);
     }
 
     private static <T> T required(@Nullable T value, String name) {

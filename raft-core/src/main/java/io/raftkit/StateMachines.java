@@ -4,6 +4,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.machines.Address;
 import io.raftkit.machines.Blocks;
 import io.raftkit.model.Bytes;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import java.io.DataInputStream;
@@ -45,7 +46,7 @@ public final class StateMachines implements StateMachine {
 
     private record Part(StateMachine machine, int since) {
         Part {
-            if (machine instanceof DurableStateMachine) {
+            if (ApplicationState.of(machine).isOnDisk()) {
                 throw new IllegalArgumentException("a state machine that keeps its state on disk cannot share a log:"
                         + " keep all parts of the state in one store");
             }

@@ -8,6 +8,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.session.EventFeed;
 import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
@@ -25,7 +26,7 @@ public final class LogReplay {
 
     /** A replay into an empty state machine. */
     public LogReplay(StateMachine machine) {
-        this.state = new ReplicatedState(machine, new EventFeed());
+        this.state = new ReplicatedState(ApplicationState.of(machine), new EventFeed());
     }
 
     /** Applies the next entry. */

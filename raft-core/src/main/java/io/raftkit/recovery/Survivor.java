@@ -21,6 +21,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.LogStore;
@@ -65,15 +66,15 @@ public final class Survivor implements AutoCloseable {
     private final Evidence evidence;
 
     private Survivor(
-            GroupId group, NodeId self, LogStore log, SnapshotStore snapshots, @Nullable DurableStateMachine machine) {
+            GroupId group, NodeId self, LogStore log, SnapshotStore snapshots, @Nullable ApplicationState onDisk) {
         this.log = log;
         this.snapshots = snapshots;
         try {
-            long stateIndex = machine == null ? 0 : ReplicatedState.indexOnDisk(machine);
+            long stateIndex = onDisk == null ? 0 : ReplicatedState.indexOnDisk(onDisk);
             RecoveredLog recovered =
                     log.recover(new LogStore.Context(group, self, loops.open("recovery"), listener(), stateIndex));
             Snapshot latest = latest(snapshots, group, self);
-            Snapshot snapshot = machine == null ? latest : ReplicatedState.beginning(machine, recovered, latest);
+            Snapshot snapshot = onDisk == null ? latest : ReplicatedState.beginning(onDisk, recovered, latest);
             RecoveredState state = new RecoveredState(recovered, snapshot, List.of(), null);
             RaftCore core = RaftCore.recover(self, RaftConfig.DEFAULTS, state, () -> 0, 0);
             unfinished = core.step(new Input.Tick(), new ClockReading(0, 0));
@@ -97,7 +98,7 @@ public final class Survivor implements AutoCloseable {
     /** Opens the stores of a stopped server whose state machine keeps its state on disk. Does not close the state. */
     public static Survivor open(
             GroupId group, NodeId self, LogStore log, SnapshotStore snapshots, DurableStateMachine machine) {
-        return new Survivor(group, self, log, snapshots, machine);
+        return new Survivor(group, self, log, snapshots, ApplicationState.of(machine));
     }
 
     private DiskListener listener() {

@@ -8,11 +8,13 @@ import io.raftkit.model.NodeGauges.Peer;
 import io.raftkit.model.NodeGauges.Queue;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
-import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.request.PendingProposals;
+import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.spi.Transport;
 import jakarta.inject.Inject;
@@ -30,7 +32,7 @@ final class Gauges {
     private final PendingReads reads;
     private final Peers peers;
     private final ReplicatedState state;
-    private final Lifecycle lifecycle;
+    private final Availability availability;
     private final LogGrowth growth = new LogGrowth();
     private volatile List<Follower> followers = List.of();
     private volatile long uncommittedBytes;
@@ -43,14 +45,14 @@ final class Gauges {
             PendingReads reads,
             Peers peers,
             ReplicatedState state,
-            Lifecycle lifecycle) {
+            Availability availability) {
         this.config = settings.config();
         this.inbox = inbox;
         this.proposals = proposals;
         this.reads = reads;
         this.peers = peers;
         this.state = state;
-        this.lifecycle = lifecycle;
+        this.availability = availability;
     }
 
     /** Notes entries that are appended to the log, on the raft loop. */
@@ -95,7 +97,11 @@ final class Gauges {
                     queues.add(new Queue("sending", Optional.of(id), each.queuedBytes(), each.maxQueuedBytes())));
         }
         return new NodeGauges(
-                followers, List.copyOf(queues), List.copyOf(connected), state.sessionCount(), lifecycle.isDiskFull());
+                followers,
+                List.copyOf(queues),
+                List.copyOf(connected),
+                state.sessionCount(),
+                availability.isDiskFull());
     }
 
     private static Queue queue(String name, long bytes, long maxBytes) {

@@ -3,6 +3,8 @@ package io.raftkit.runtime;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -17,20 +19,22 @@ import org.jspecify.annotations.Nullable;
 final class HealthCheck {
     private final NodeSettings settings;
     private final Lifecycle lifecycle;
+    private final Availability availability;
     private final Applier applier;
     private final Peers peers;
 
     @Inject
-    HealthCheck(NodeSettings settings, Lifecycle lifecycle, Applier applier, Peers peers) {
+    HealthCheck(NodeSettings settings, Lifecycle lifecycle, Availability availability, Applier applier, Peers peers) {
         this.settings = settings;
         this.lifecycle = lifecycle;
+        this.availability = availability;
         this.applier = applier;
         this.peers = peers;
     }
 
     /** From any thread. */
     NodeHealth of(NodeStatus status) {
-        Duration withoutLeader = lifecycle.withoutLeader();
+        Duration withoutLeader = availability.withoutLeader();
         if (!lifecycle.isRunning()) {
             return new NodeHealth(
                     false,
@@ -45,14 +49,14 @@ final class HealthCheck {
                         true,
                         true,
                         withoutLeader,
-                        lifecycle.isDiskFull()
+                        availability.isDiskFull()
                                 ? settings + " has no disk space for its log: while it leads, it refuses commands"
                                 : "");
     }
 
     /** Why the node cannot serve clients; null if it can. */
     private @Nullable String obstacle(NodeStatus status, Duration withoutLeader) {
-        String exclusion = lifecycle.exclusion();
+        String exclusion = availability.exclusion();
         if (exclusion != null) {
             return exclusion;
         }

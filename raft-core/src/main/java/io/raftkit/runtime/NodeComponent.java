@@ -3,55 +3,61 @@ package io.raftkit.runtime;
 import dagger.BindsInstance;
 import dagger.Component;
 import io.raftkit.consensus.RaftCore;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RecoveredLog;
-import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.runtime.session.EventFeed;
+import io.raftkit.runtime.request.StartedNode;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Wires the parts of a recovered node. Creating them has no effects: {@link NodeRuntime} recovers and starts the node.
  */
 @NodeScope
-@Component(dependencies = NodePorts.class)
-interface NodeComponent {
+@Component(dependencies = {NodePorts.class, EarlyParts.class})
+interface NodeComponent extends StartedNode {
     RaftLoop raftLoop();
 
     MessageDispatcher messageDispatcher();
 
     Peers peers();
 
-    PendingProposals proposals();
-
-    PendingReads reads();
-
-    PendingChanges changes();
-
     Applier applier();
-
-    EventFeed events();
 
     Gauges gauges();
 
     HealthCheck healthCheck();
 
-    NodeLoops loops();
+    VersionCheck versionCheck();
 
     SnapshotSender snapshotSender();
 
     SnapshotReceiver snapshotReceiver();
 
+    @Override
+    default NodeStatus status() {
+        return raftLoop().status();
+    }
+
+    @Override
+    default CompletableFuture<Snapshot> takeSnapshot() {
+        return applier().takeSnapshot();
+    }
+
     @Component.Factory
     interface Factory {
         NodeComponent create(
                 NodePorts ports,
+                EarlyParts early,
                 @BindsInstance NodeSettings settings,
                 @BindsInstance NodeLoops loops,
-                @BindsInstance Lifecycle lifecycle,
                 @BindsInstance RecoveredLog log,
                 @BindsInstance RaftCore core);
     }

@@ -1,17 +1,17 @@
 package io.raftkit.runtime;
 
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.spi.SnapshotStore;
-import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
 
 /** The ports that a node uses. It closes the log, the snapshots, the transport and the event loops. */
 public record NodePorts(
-        StateMachine stateMachine,
+        ApplicationState application,
         LogStore log,
         SnapshotStore snapshots,
         SnapshotPolicy snapshotPolicy,

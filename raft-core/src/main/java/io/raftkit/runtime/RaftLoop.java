@@ -6,11 +6,19 @@ import io.raftkit.consensus.Message;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.apply.ApplyLag;
+import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
+import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.request.PendingChanges;
+import io.raftkit.runtime.request.PendingProposals;
+import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.SessionExpiry;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
@@ -47,6 +55,9 @@ final class RaftLoop implements Effect.Visitor {
     private final SessionExpiry sessionExpiry;
     private final Gauges gauges;
     private final Lifecycle lifecycle;
+    private final Measurements measurements;
+    private final EventReporter reporter;
+    private final VersionCheck versionCheck;
     private final EventLoop raft;
 
     /** The time of the next timer; later deadlines are only set once it has fired. */
@@ -76,6 +87,9 @@ final class RaftLoop implements Effect.Visitor {
             SessionExpiry sessionExpiry,
             Gauges gauges,
             Lifecycle lifecycle,
+            Measurements measurements,
+            EventReporter reporter,
+            VersionCheck versionCheck,
             NodeLoops loops) {
         this.core = core;
         this.log = log;
@@ -93,6 +107,9 @@ final class RaftLoop implements Effect.Visitor {
         this.sessionExpiry = sessionExpiry;
         this.gauges = gauges;
         this.lifecycle = lifecycle;
+        this.measurements = measurements;
+        this.reporter = reporter;
+        this.versionCheck = versionCheck;
         this.raft = loops.raft();
         this.status = core.status(0);
         this.lastChange = status;
@@ -160,7 +177,7 @@ final class RaftLoop implements Effect.Visitor {
     public void persist(Effect.Persist effect) {
         gauges.appended(effect.entries());
         CompletionStage<Void> write = log.write(effect);
-        reportWhenDurable(lifecycle.isObserved() ? measured(write, effect.entries()) : write, effect.sequence());
+        reportWhenDurable(measurements.isObserved() ? measured(write, effect.entries()) : write, effect.sequence());
     }
 
     private CompletionStage<Void> measured(CompletionStage<Void> write, List<LogEntry> entries) {
@@ -170,11 +187,11 @@ final class RaftLoop implements Effect.Visitor {
         long begun = raft.nanoTime();
         boolean isLeader = lastChange.isLeader();
         long bytes = LogEntry.sizeBytes(entries);
-        lifecycle.measured(each -> each.appended(entries.size(), bytes));
+        measurements.report(each -> each.appended(entries.size(), bytes));
         return write.thenRun(() -> {
             long nanos = raft.nanoTime() - begun;
             if (isLeader) {
-                lifecycle.measured(each -> each.passed(Stage.LEADER_DISK, lastChange.id(), nanos));
+                measurements.report(each -> each.passed(Stage.LEADER_DISK, lastChange.id(), nanos));
             }
         });
     }
@@ -283,7 +300,8 @@ final class RaftLoop implements Effect.Visitor {
     @Override
     public void reconfigured(Effect.Reconfigured effect) {
         peers.reconfigured(effect.configuration());
-        lifecycle.reconfigured(effect.configuration(), core.knowsItsRemoval());
+        reporter.reconfigured(effect.configuration(), core.knowsItsRemoval());
+        versionCheck.check(effect.configuration());
     }
 
     @Override
@@ -301,17 +319,17 @@ final class RaftLoop implements Effect.Visitor {
         }
         lastChange = changed;
         sessionExpiry.roleChanged(changed);
-        lifecycle.roleChanged(changed);
+        reporter.roleChanged(changed);
     }
 
     @Override
     public void identityLost(Effect.IdentityLost effect) {
-        lifecycle.identityLost(effect.expected());
+        reporter.identityLost(effect.expected());
     }
 
     @Override
     public void membersDiffer(Effect.MembersDiffer effect) {
-        lifecycle.membersDiffer(effect.differences());
+        reporter.membersDiffer(effect.differences());
     }
 
     @Override
@@ -321,21 +339,21 @@ final class RaftLoop implements Effect.Visitor {
 
     @Override
     public void notAMember(Effect.NotAMember effect) {
-        lifecycle.notAMember(effect.cluster());
+        reporter.notAMember(effect.cluster());
     }
 
     @Override
     public void removed(Effect.Removed effect) {
-        lifecycle.removed(effect.configurationIndex());
+        reporter.removed(effect.configurationIndex());
     }
 
     @Override
     public void memberIdentityLost(Effect.MemberIdentityLost effect) {
-        lifecycle.memberLostData(effect.member(), effect.now());
+        reporter.memberLostData(effect.member(), effect.now());
     }
 
     @Override
     public void suspicious(Effect.Suspicious effect) {
-        lifecycle.suspicious(effect.from(), effect.what());
+        reporter.suspicious(effect.from(), effect.what());
     }
 }

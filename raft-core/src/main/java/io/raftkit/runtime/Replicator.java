@@ -7,6 +7,8 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.runtime.node.HeapBytes;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
+import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -76,14 +78,22 @@ final class Replicator {
     private final NodeSettings settings;
     private final Peers peers;
     private final Lifecycle lifecycle;
+    private final Measurements measurements;
 
     @Inject
-    Replicator(NodeLog log, NodeLoops loops, NodeSettings settings, Peers peers, Lifecycle lifecycle) {
+    Replicator(
+            NodeLog log,
+            NodeLoops loops,
+            NodeSettings settings,
+            Peers peers,
+            Lifecycle lifecycle,
+            Measurements measurements) {
         this.log = log;
         this.loops = loops;
         this.settings = settings;
         this.peers = peers;
         this.lifecycle = lifecycle;
+        this.measurements = measurements;
     }
 
     /** Sends a range, after those that are not sent yet; an empty range is a heartbeat and sent at once. */
@@ -118,14 +128,14 @@ final class Replicator {
             latest = window.inFlight.removeFirst();
             window.inFlightBytes -= latest.bytes();
         }
-        if (latest != null && lifecycle.isObserved()) {
+        if (latest != null && measurements.isObserved()) {
             measured(from, window.acknowledgedAt - latest.at(), TimeUnit.MICROSECONDS.toNanos(diskMicros));
         }
         sendMore(window);
     }
 
     private void measured(NodeId follower, long nanos, long diskNanos) {
-        lifecycle.measured(each -> {
+        measurements.report(each -> {
             each.passed(Stage.NETWORK, follower, Math.max(0, nanos - diskNanos));
             each.passed(Stage.FOLLOWER_DISK, follower, diskNanos);
         });

@@ -19,11 +19,12 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.runtime.node.HeapBytes;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
+import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.spi.Envelope;
-import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +82,8 @@ class InFlightTest {
                 new NodeLoops(new VirtualLoop(), new MemoryNetwork().transport(settings.self()), settings),
                 settings,
                 new Peers(sent, settings),
-                new Lifecycle(settings, NodeListener.NONE, new VirtualLoop()));
+                new Lifecycle(settings),
+                new Measurements(settings));
     }
 
     @Test

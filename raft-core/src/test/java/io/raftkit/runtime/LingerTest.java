@@ -17,9 +17,9 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RequestId;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.spi.NodeListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +51,7 @@ class LingerTest {
                 linger,
                 Levels.NONE);
         NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(SELF), settings);
-        Inbox created = new Inbox(loops, new Lifecycle(settings, NodeListener.NONE, loop), settings);
+        Inbox created = new Inbox(loops, new Lifecycle(settings), new Measurements(settings), settings);
         created.onWork(() -> stepped.addAll(created.take()));
         return created;
     }

@@ -12,10 +12,11 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
+import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.spi.NodeListener;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -34,7 +35,8 @@ class ReplicatorTest {
             new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings),
             settings,
             new Peers(new MemoryNetwork().transport(NodeId.of("n1")), settings),
-            new Lifecycle(settings, NodeListener.NONE, loop));
+            new Lifecycle(settings),
+            new Measurements(settings));
 
     private void replicate(NodeId to, long after, long last) {
         replicator.replicate(new Effect.Replicate(to, 1, 0, new LogId(1, after), new LogId(1, last), 0));

@@ -59,15 +59,17 @@ public final class Inbox {
     private final Linger readLinger;
     private final EventLoop raft;
     private final Lifecycle lifecycle;
+    private final Measurements measurements;
     private final NodeId self;
     private final long maxPendingBytes;
     private final long maxBatchBytes;
     private volatile Runnable drain = () -> {};
 
     @Inject
-    public Inbox(NodeLoops loops, Lifecycle lifecycle, NodeSettings settings) {
+    public Inbox(NodeLoops loops, Lifecycle lifecycle, Measurements measurements, NodeSettings settings) {
         this.raft = loops.raft();
         this.lifecycle = lifecycle;
+        this.measurements = measurements;
         this.self = settings.self();
         this.maxPendingBytes = settings.config().maxPendingBytes();
         this.maxBatchBytes = settings.config().maxBatchBytes();
@@ -107,7 +109,7 @@ public final class Inbox {
     public void offer(Proposal proposal) {
         long bytes = proposalBytes.addAndGet(sizeOf(proposal));
         synchronized (proposals) {
-            if (proposals.isEmpty() && lifecycle.isObserved()) {
+            if (proposals.isEmpty() && measurements.isObserved()) {
                 waitingSince = raft.nanoTime();
             }
             proposals.add(proposal);
@@ -195,9 +197,9 @@ public final class Inbox {
                 hasProposals() && proposalBytes.get() < MAX_LINGERING_BYTES && proposalLinger.delays();
         List<Proposal> proposed = proposalsLinger ? List.of() : takeProposals();
         if (!proposed.isEmpty()) {
-            if (lifecycle.isObserved()) {
+            if (measurements.isObserved()) {
                 long waited = raft.nanoTime() - waitingSince;
-                lifecycle.measured(each -> each.passed(Stage.QUEUE, self, waited));
+                measurements.report(each -> each.passed(Stage.QUEUE, self, waited));
             }
             taken.add(new Input.Propose(proposed));
         }

@@ -9,6 +9,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +29,15 @@ import org.jspecify.annotations.Nullable;
  */
 @NodeScope
 public final class ReplicatedState {
+    private final ApplicationState application;
     private final StateMachine machine;
     private final EventFeed events;
     private SessionTable sessions = new SessionTable();
 
     @Inject
-    public ReplicatedState(StateMachine machine, EventFeed events) {
-        this.machine = machine;
+    public ReplicatedState(ApplicationState application, EventFeed events) {
+        this.application = application;
+        this.machine = application.machine();
         this.events = events;
     }
 
@@ -104,8 +108,9 @@ public final class ReplicatedState {
         SessionTable restored = hasSessions ? SessionTable.decode(source) : new SessionTable();
         machine.restore(source);
         sessions = restored;
-        if (machine instanceof DurableStateMachine durable) {
-            durable.commit(position(metadata)).finish();
+        Optional<DurableStateMachine> durable = application.durable();
+        if (durable.isPresent()) {
+            durable.get().commit(position(metadata)).finish();
         }
     }
 
@@ -116,7 +121,7 @@ public final class ReplicatedState {
 
     /** Continues with the state on disk, if that is the one after {@code last}. */
     public boolean resume(LogId last) {
-        StatePosition stored = StatePosition.of(machine);
+        StatePosition stored = StatePosition.of(application);
         if (stored == null || !stored.metadata().lastIncluded().equals(last)) {
             return false;
         }
@@ -125,8 +130,8 @@ public final class ReplicatedState {
     }
 
     /** The last entry that the state on disk contains; 0 if there is none. */
-    public static long indexOnDisk(StateMachine machine) {
-        StatePosition stored = StatePosition.of(machine);
+    public static long indexOnDisk(ApplicationState application) {
+        StatePosition stored = StatePosition.of(application);
         return stored == null ? 0 : stored.metadata().lastIncluded().index();
     }
 
@@ -137,8 +142,9 @@ public final class ReplicatedState {
      *
      * @param latest the latest snapshot, null if there is none
      */
-    public static @Nullable Snapshot beginning(StateMachine machine, RecoveredLog log, @Nullable Snapshot latest) {
-        StatePosition stored = StatePosition.of(machine);
+    public static @Nullable Snapshot beginning(
+            ApplicationState application, RecoveredLog log, @Nullable Snapshot latest) {
+        StatePosition stored = StatePosition.of(application);
         if (stored == null
                 || stored.metadata().lastIncluded().index() < log.base().index()) {
             return latest;

@@ -7,8 +7,8 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
-import io.raftkit.spi.StateMachine;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -28,8 +28,8 @@ record StatePosition(SnapshotMetadata metadata, SessionTable sessions) {
      *
      * @throws StorageException if the state machine returns bytes that no commit was given
      */
-    static @Nullable StatePosition of(StateMachine machine) {
-        Bytes stored = machine instanceof DurableStateMachine durable ? durable.position() : Bytes.EMPTY;
+    static @Nullable StatePosition of(ApplicationState application) {
+        Bytes stored = application.storedPosition();
         if (stored.isEmpty()) {
             return null;
         }

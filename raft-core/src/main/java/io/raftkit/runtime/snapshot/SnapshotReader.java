@@ -5,10 +5,9 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.SnapshotStore;
-import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
@@ -28,14 +27,12 @@ public final class SnapshotReader {
     @Inject
     SnapshotReader(
             SnapshotStore store,
-            StateMachine machine,
+            ApplicationState application,
             EventLoops loops,
             NodeLoops nodeLoops,
             NodeSettings settings,
             Lifecycle lifecycle) {
-        long rate = machine instanceof DurableStateMachine
-                ? settings.config().snapshotWriteBytesPerSecond()
-                : Long.MAX_VALUE;
+        long rate = application.isOnDisk() ? settings.config().snapshotWriteBytesPerSecond() : Long.MAX_VALUE;
         this.store = store;
         this.throttle = new Throttle(rate, loops, nodeLoops.apply(), lifecycle);
     }

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
+import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -48,6 +49,7 @@ public final class SnapshotReceiver {
     private final Peers peers;
     private final Inbox inbox;
     private final Lifecycle lifecycle;
+    private final EventReporter reporter;
 
     /** Bytes that have arrived and are not stored yet. */
     private final AtomicLong pendingBytes = new AtomicLong();
@@ -70,11 +72,13 @@ public final class SnapshotReceiver {
             NodeSettings settings,
             Peers peers,
             Inbox inbox,
-            Lifecycle lifecycle) {
+            Lifecycle lifecycle,
+            EventReporter reporter) {
         this.incarnation = log.incarnation();
         this.store = store;
         this.bulk = loops.bulk();
         this.lifecycle = lifecycle;
+        this.reporter = reporter;
         this.settings = settings;
         this.peers = peers;
         this.inbox = inbox;
@@ -168,7 +172,7 @@ public final class SnapshotReceiver {
             if (chunk.data().isEmpty()) {
                 current.heldBy(from, now);
             } else if (current.append(chunk, now)) {
-                lifecycle.snapshotProgress(current.progress(from, now));
+                reporter.snapshotProgress(current.progress(from, now));
                 if (current.isComplete()) {
                     commit(current);
                 }

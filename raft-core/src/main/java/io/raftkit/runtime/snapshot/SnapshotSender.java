@@ -8,15 +8,15 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.SnapshotId;
 import io.raftkit.model.SnapshotProgress;
+import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SnapshotStore;
-import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
 import java.io.EOFException;
 import java.io.IOException;
@@ -81,6 +81,7 @@ public final class SnapshotSender {
     private final NodeSettings settings;
     private final Peers peers;
     private final Lifecycle lifecycle;
+    private final EventReporter reporter;
     private final RateLimiter limiter;
     private final long electionTimeout;
     private volatile long lastActivity = NEVER;
@@ -94,17 +95,19 @@ public final class SnapshotSender {
     @Inject
     SnapshotSender(
             SnapshotStore store,
-            StateMachine machine,
+            ApplicationState application,
             NodeLoops loops,
             NodeSettings settings,
             Peers peers,
-            Lifecycle lifecycle) {
+            Lifecycle lifecycle,
+            EventReporter reporter) {
         this.store = store;
-        this.isStateOnDisk = machine instanceof DurableStateMachine;
+        this.isStateOnDisk = application.isOnDisk();
         this.bulk = loops.bulk();
         this.settings = settings;
         this.peers = peers;
         this.lifecycle = lifecycle;
+        this.reporter = reporter;
         this.limiter = new RateLimiter(settings.config().snapshotSendBytesPerSecond());
         this.electionTimeout = settings.config().electionTimeout().toNanos();
     }
@@ -296,7 +299,7 @@ public final class SnapshotSender {
             SnapshotChunk chunk = transfer.read(settings.config().snapshotChunkBytes());
             limiter.add(chunk.data().length(), bulk.nanoTime());
             send(to, chunk);
-            lifecycle.snapshotProgress(new SnapshotProgress(
+            reporter.snapshotProgress(new SnapshotProgress(
                     SnapshotProgress.Activity.SENDING,
                     to,
                     chunk.snapshot().lastIncluded(),

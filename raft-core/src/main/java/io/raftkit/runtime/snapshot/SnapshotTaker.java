@@ -6,6 +6,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Member;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -54,6 +55,7 @@ public final class SnapshotTaker {
     private final NodeSettings settings;
     private final Inbox inbox;
     private final Lifecycle lifecycle;
+    private final EventReporter reporter;
     private final TrailingLog trailing;
 
     /** Requests without an answer. From any thread. Ordered, so that simulations repeat. */
@@ -86,7 +88,8 @@ public final class SnapshotTaker {
             NodeLoops loops,
             NodeSettings settings,
             Inbox inbox,
-            Lifecycle lifecycle) {
+            Lifecycle lifecycle,
+            EventReporter reporter) {
         this.writer = writer;
         this.sender = sender;
         this.committer = committer;
@@ -96,6 +99,7 @@ public final class SnapshotTaker {
         this.settings = settings;
         this.inbox = inbox;
         this.lifecycle = lifecycle;
+        this.reporter = reporter;
         this.trailing = new TrailingLog(settings.config().trailingBytes());
         this.since = loops.apply().nanoTime();
     }
@@ -218,7 +222,7 @@ public final class SnapshotTaker {
                 if (!committer.isDurable()) { // otherwise the log is compacted after a commit
                     inbox.offer(new Input.SnapshotTaken(taken, keepAfter));
                 }
-                lifecycle.snapshotTaken(taken);
+                reporter.snapshotTaken(taken);
             } catch (IOException | RuntimeException | Error e) {
                 failure = e;
                 if (lifecycle.isRunning()) {

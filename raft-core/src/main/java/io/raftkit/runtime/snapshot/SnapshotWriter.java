@@ -4,6 +4,7 @@ import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.model.SnapshotProgress;
+import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -29,15 +30,22 @@ final class SnapshotWriter {
     private final EventLoop loop;
     private final NodeSettings settings;
     private final Lifecycle lifecycle;
+    private final EventReporter reporter;
 
     @Inject
     SnapshotWriter(
-            SnapshotStore store, EventLoops loops, NodeLoops nodeLoops, NodeSettings settings, Lifecycle lifecycle) {
+            SnapshotStore store,
+            EventLoops loops,
+            NodeLoops nodeLoops,
+            NodeSettings settings,
+            Lifecycle lifecycle,
+            EventReporter reporter) {
         this.store = store;
         this.loops = loops;
         this.loop = nodeLoops.snapshot();
         this.settings = settings;
         this.lifecycle = lifecycle;
+        this.reporter = reporter;
     }
 
     /**
@@ -97,7 +105,7 @@ final class SnapshotWriter {
             written += bytes;
             if (written - reported >= BYTES_BETWEEN_REPORTS) {
                 reported = written;
-                lifecycle.snapshotProgress(new SnapshotProgress(
+                reporter.snapshotProgress(new SnapshotProgress(
                         SnapshotProgress.Activity.TAKING,
                         null,
                         metadata.lastIncluded(),

@@ -3,15 +3,16 @@ package io.raftkit.runtime.snapshot;
 import io.raftkit.consensus.Input;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.node.DiskPolicy;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoop;
-import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -51,6 +52,7 @@ public final class StateCommitter {
     private final NodeSettings settings;
     private final Inbox inbox;
     private final Lifecycle lifecycle;
+    private final DiskPolicy diskPolicy;
     private final TrailingLog trailing;
 
     private Supplier<SnapshotMetadata> metadata = () -> {
@@ -90,20 +92,22 @@ public final class StateCommitter {
 
     @Inject
     StateCommitter(
-            StateMachine machine,
+            ApplicationState application,
             ReplicatedState state,
             SnapshotSender sender,
             NodeLoops loops,
             NodeSettings settings,
             Inbox inbox,
-            Lifecycle lifecycle) {
-        this.machine = machine instanceof DurableStateMachine durable ? durable : null;
+            Lifecycle lifecycle,
+            DiskPolicy diskPolicy) {
+        this.machine = application.durable().orElse(null);
         this.state = state;
         this.sender = sender;
         this.loops = loops;
         this.settings = settings;
         this.inbox = inbox;
         this.lifecycle = lifecycle;
+        this.diskPolicy = diskPolicy;
         this.trailing = new TrailingLog(settings.config().trailingBytes());
         this.snapshotWrittenAt = loops.apply().nanoTime() - snapshotNanos();
     }
@@ -118,7 +122,7 @@ public final class StateCommitter {
     }
 
     /** Whether the state machine keeps its state on disk. */
-    public boolean isDurable() {
+    boolean isDurable() {
         return machine != null;
     }
 
@@ -290,7 +294,7 @@ public final class StateCommitter {
         } else {
             isWaitingForSpace = machine != null && machine.isCommitDue();
             if (isWaitingForSpace) {
-                lifecycle.applyingWaitsForSpace();
+                diskPolicy.applyingWaitsForSpace();
             }
             setTimer();
         }

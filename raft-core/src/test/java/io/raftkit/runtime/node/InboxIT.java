@@ -9,7 +9,6 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.runtime.ThreadEventLoops;
-import io.raftkit.spi.NodeListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -35,7 +34,8 @@ class InboxIT {
             new SplittableRandom(1));
     private final Inbox inbox = new Inbox(
             new NodeLoops(loops, new MemoryNetwork().transport(settings.self()), settings),
-            new Lifecycle(settings, NodeListener.NONE, loops),
+            new Lifecycle(settings),
+            new Measurements(settings),
             settings);
     private final AtomicLong durable = new AtomicLong();
     private final AtomicLong ticks = new AtomicLong();

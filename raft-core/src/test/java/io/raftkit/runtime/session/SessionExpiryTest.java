@@ -22,10 +22,10 @@ import io.raftkit.runtime.SingleNode;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.session.SessionRequest.Expire;
 import io.raftkit.session.SessionRequest.Silent;
-import io.raftkit.spi.NodeListener;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +39,9 @@ class SessionExpiryTest {
     private final VirtualLoop time = new VirtualLoop();
     private final StoppableLoop loop = new StoppableLoop();
     private final NodeSettings settings = SingleNode.settings();
-    private final ReplicatedState state = new ReplicatedState(new Text(), new EventFeed());
+    private final ReplicatedState state = new ReplicatedState(ApplicationState.of(new Text()), new EventFeed());
     private final SessionExpiry expiry = new SessionExpiry(
-            state,
-            new NodeLoops(loop, new MemoryNetwork().transport(SELF), settings),
-            new Lifecycle(settings, NodeListener.NONE, loop));
+            state, new NodeLoops(loop, new MemoryNetwork().transport(SELF), settings), new Lifecycle(settings));
     private final List<SessionRequest> proposed = new ArrayList<>();
 
     /** A loop whose process can be stopped, while the clock goes on. */

@@ -20,8 +20,8 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.Inbox;
-import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
@@ -98,15 +98,16 @@ class SnapshotReceiverTest {
                 RaftConfig.DEFAULTS,
                 new SplittableRandom(1));
         NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
-        Lifecycle lifecycle = new Lifecycle(settings, NodeListener.NONE, loop);
+        EarlyParts parts = EarlyParts.create(settings, NodeListener.NONE, loop);
         return new SnapshotReceiver(
                 new RecoveredLog.Scan(INCARNATION, LogId.ZERO).finish(),
                 store,
                 loops,
                 settings,
                 new Peers(new MemoryNetwork().transport(settings.self()), settings),
-                new Inbox(loops, lifecycle, settings),
-                lifecycle);
+                new Inbox(loops, parts.lifecycle(), parts.measurements(), settings),
+                parts.lifecycle(),
+                parts.reporter());
     }
 
     /** A snapshot that ends at {@code index}. */

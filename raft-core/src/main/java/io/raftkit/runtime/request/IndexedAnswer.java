@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
@@ -15,7 +15,7 @@ public final class IndexedAnswer extends CompletableFuture<Bytes> {
         complete(result);
     }
 
-    /** The answer and its index. Only an answer of {@link NodeRuntime} can succeed. */
+    /** The answer and its index. Only an answer of {@link ClientRequests} can succeed. */
     public static CompletableFuture<Applied> withIndex(CompletableFuture<Bytes> answer) {
         return answer.thenApply(result -> new Applied(((IndexedAnswer) answer).index, result));
     }

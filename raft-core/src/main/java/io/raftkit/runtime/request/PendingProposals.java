@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Message;
@@ -18,6 +18,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
 import io.raftkit.model.RequestId;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -46,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * decides nothing.
  */
 @NodeScope
-final class PendingProposals {
+public final class PendingProposals {
     private static final Logger LOG = LoggerFactory.getLogger(PendingProposals.class);
 
     /** Heap bytes per request, besides the command: future, ids, message. */
@@ -131,15 +132,23 @@ final class PendingProposals {
     private final EventLoop raft;
     private final EventLoop apply;
     private final Lifecycle lifecycle;
+    private final Availability availability;
 
     @Inject
-    PendingProposals(NodeSettings settings, NodeLoops loops, Inbox inbox, Peers peers, Lifecycle lifecycle) {
+    PendingProposals(
+            NodeSettings settings,
+            NodeLoops loops,
+            Inbox inbox,
+            Peers peers,
+            Lifecycle lifecycle,
+            Availability availability) {
         this.settings = settings;
         this.inbox = inbox;
         this.peers = peers;
         this.raft = loops.raft();
         this.apply = loops.apply();
         this.lifecycle = lifecycle;
+        this.availability = availability;
         this.requests = new PendingRequests<>(settings, loops);
     }
 
@@ -151,7 +160,7 @@ final class PendingProposals {
     }
 
     /** Proposes a request about sessions, if possible now. */
-    void propose(SessionRequest request) {
+    public void propose(SessionRequest request) {
         try {
             inbox.offer(open(request.encode(), true, new Result()));
         } catch (RaftException e) {
@@ -167,8 +176,8 @@ final class PendingProposals {
     }
 
     Proposal open(Bytes command, boolean isOfSession, Answer answer) {
-        if (lifecycle.isLeaderWithFullDisk()) {
-            throw lifecycle.diskFullException();
+        if (availability.isLeaderWithFullDisk()) {
+            throw availability.diskFullException();
         }
         long now = raft.nanoTime();
         synchronized (requests) {
@@ -180,14 +189,14 @@ final class PendingProposals {
     }
 
     /** Proposes commands that another server forwards because it takes this node for the leader. */
-    void onForwarded(NodeId from, Message.ForwardProposals message) {
+    public void onForwarded(NodeId from, Message.ForwardProposals message) {
         for (Proposal proposal : message.proposals()) {
             if (!proposal.id().origin().equals(from)) {
                 continue;
             }
             if (proposal.command().length() > settings.config().maxCommandBytes()) {
                 decide(proposal.id(), Outcome.TOO_LONG, 0, Bytes.EMPTY, null);
-            } else if (lifecycle.isLeaderWithFullDisk()) {
+            } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
             } else if (inbox.hasRoomForProposals()) {
                 inbox.offer(proposal);
@@ -201,7 +210,7 @@ final class PendingProposals {
      * Notes at which indexes the core has appended proposals. Proposals of an earlier term at the same indexes stay
      * pending: other servers may have their entries, and commit them when one of those servers leads (Figure 8).
      */
-    synchronized void accepted(Effect.Accept effect) {
+    public synchronized void accepted(Effect.Accept effect) {
         Deque<Batch> later = new ArrayDeque<>();
         while (!accepted.isEmpty()
                 && accepted.getLast().index() > effect.first().index()) {
@@ -211,7 +220,7 @@ final class PendingProposals {
         accepted.addAll(later);
     }
 
-    void rejected(Effect.Reject effect) {
+    public void rejected(Effect.Reject effect) {
         Outcome outcome = switch (effect.reason()) {
             case NOT_LEADER, TRANSFERRING -> Outcome.NOT_LEADER;
             case OVERLOADED -> Outcome.OVERLOADED;
@@ -227,8 +236,7 @@ final class PendingProposals {
      *
      * @return for each entry, the request that waits for its result, or {@code null}
      */
-    @Nullable
-    RequestId[] committed(List<LogEntry> entries) {
+    public @Nullable RequestId[] committed(List<LogEntry> entries) {
         @Nullable RequestId[] waiting = new RequestId[entries.size()];
         List<RequestId> lost = new ArrayList<>();
         synchronized (this) {
@@ -265,7 +273,7 @@ final class PendingProposals {
     }
 
     /** Completes a proposal whose entry was applied. */
-    void applied(RequestId request, long index, Bytes result) {
+    public void applied(RequestId request, long index, Bytes result) {
         decide(request, Outcome.APPLIED, index, result, null);
     }
 
@@ -273,7 +281,7 @@ final class PendingProposals {
      * Fails the proposals up to {@code index} with an unknown outcome: a snapshot replaced the entries there, so this
      * node cannot tell whether theirs were among them.
      */
-    void skippedTo(long index) {
+    public void skippedTo(long index) {
         removeUpTo(index).forEach(request -> decide(request, Outcome.UNKNOWN, 0, Bytes.EMPTY, null));
     }
 
@@ -289,12 +297,12 @@ final class PendingProposals {
     }
 
     /** Notes proposals of this node's clients that are being forwarded to the leader. */
-    void forwarded(Message.ForwardProposals message) {
+    public void forwarded(Message.ForwardProposals message) {
         requests.forwarded(message.proposals().stream().map(Proposal::id));
     }
 
     /** Fails the proposals that were forwarded to the previous leader, which may never answer. */
-    void leaderChanged() {
+    public void leaderChanged() {
         List<RequestId> unanswered = requests.removeForwarded();
         if (!unanswered.isEmpty()) {
             apply.execute(lifecycle.guard(() -> unanswered.forEach(
@@ -303,7 +311,7 @@ final class PendingProposals {
     }
 
     /** Completes a forwarded proposal with the leader's answer. */
-    void onResponse(Message.ProposalResponse response) {
+    public void onResponse(Message.ProposalResponse response) {
         apply.execute(lifecycle.guard(() -> decide(
                 response.request(), response.outcome(), response.index(), response.result(), response.leader())));
     }
@@ -337,11 +345,11 @@ final class PendingProposals {
 
     private RaftException failure(Outcome outcome, long index, @Nullable NodeId leader) {
         return switch (outcome) {
-            case NOT_LEADER -> lifecycle.notLeader(leader);
+            case NOT_LEADER -> availability.notLeader(leader);
             case OVERLOADED ->
                 new OverloadedException("the leader has reached a limit: maxUncommittedBytes for entries that are not"
                         + " committed, or maxPendingBytes for proposals that it has not processed");
-            case DISK_FULL -> lifecycle.diskFullException();
+            case DISK_FULL -> availability.diskFullException();
             case LOST ->
                 new ProposalLostException("a newer leader replaced the command's entry: it will never be committed");
             case UNKNOWN -> unknown("a snapshot replaced its entry before it was applied");
@@ -367,7 +375,7 @@ final class PendingProposals {
     }
 
     /** The size of the pending requests. From any thread. */
-    long bytes() {
+    public long bytes() {
         return requests.bytes();
     }
 

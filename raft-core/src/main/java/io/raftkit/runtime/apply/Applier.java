@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.apply;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.StateMachineException;
@@ -12,18 +12,23 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.RequestId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
+import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.request.PendingProposals;
+import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.EventFeed;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.SessionExpiry;
 import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.NodeObserver.Stage;
-import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies committed entries to the state machine, in order and once each, on the apply loop. */
 @NodeScope
-final class Applier {
+public final class Applier {
     /**
      * A batch ends early after this time. Otherwise a slow state machine would delay queries, collect changes without a
      * commit, and count as blocked.
@@ -47,7 +52,7 @@ final class Applier {
     private final NodeLoops loops;
     private final NodeSettings settings;
     private final NodeLog log;
-    private final StateMachine machine;
+    private final ApplicationState application;
     private final ReplicatedState state;
     private final SessionExpiry sessionExpiry;
     private final EventFeed events;
@@ -57,6 +62,8 @@ final class Applier {
     private final SnapshotTaker snapshotTaker;
     private final StateCommitter committer;
     private final Lifecycle lifecycle;
+    private final Measurements measurements;
+    private final EventReporter reporter;
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** When the next batch was scheduled, if the node is observed. Written while {@link #isScheduled} is being set. */
@@ -86,7 +93,7 @@ final class Applier {
             NodeLoops loops,
             NodeSettings settings,
             NodeLog log,
-            StateMachine machine,
+            ApplicationState application,
             ReplicatedState state,
             SessionExpiry sessionExpiry,
             EventFeed events,
@@ -95,11 +102,13 @@ final class Applier {
             PendingReads reads,
             SnapshotTaker snapshotTaker,
             StateCommitter committer,
-            Lifecycle lifecycle) {
+            Lifecycle lifecycle,
+            Measurements measurements,
+            EventReporter reporter) {
         this.loops = loops;
         this.settings = settings;
         this.log = log;
-        this.machine = machine;
+        this.application = application;
         this.state = state;
         this.sessionExpiry = sessionExpiry;
         this.events = events;
@@ -110,32 +119,34 @@ final class Applier {
         this.committer = committer;
         committer.connect(this::metadata, this::schedule);
         this.lifecycle = lifecycle;
+        this.measurements = measurements;
+        this.reporter = reporter;
     }
 
     /** From any thread. */
-    long lastApplied() {
+    public long lastApplied() {
         return lastApplied;
     }
 
     /** Whether the state is being replaced by a snapshot's, which may take long. From any thread. */
-    boolean isRestoring() {
+    public boolean isRestoring() {
         return isRestoring;
     }
 
     /** The node's own log is durable up to {@code index}. */
-    void logIsDurableTo(long index) {
+    public void logIsDurableTo(long index) {
         committer.logIsDurableTo(index);
     }
 
     /** Applies the entries up to {@code index}, which are committed. */
-    void commitTo(long index) {
+    public void commitTo(long index) {
         commitIndex = index;
         schedule();
     }
 
     private void schedule() {
         if (isScheduled.compareAndSet(false, true)) {
-            scheduledAt = lifecycle.isObserved() ? loops.apply().nanoTime() : 0;
+            scheduledAt = measurements.isObserved() ? loops.apply().nanoTime() : 0;
             loops.apply().execute(lifecycle.guard(this::applyBatch));
         }
     }
@@ -164,7 +175,7 @@ final class Applier {
         restOfBatch = entries.size() == batch.size() ? List.of() : batch.subList(entries.size(), batch.size());
         if (since != 0) {
             long nanos = loops.apply().nanoTime() - since;
-            lifecycle.measured(each -> each.passed(Stage.APPLY, settings.self(), nanos));
+            measurements.report(each -> each.passed(Stage.APPLY, settings.self(), nanos));
         }
         if (!lifecycle.isRunning()) {
             return;
@@ -245,7 +256,7 @@ final class Applier {
     private Bytes applyCommand(LogEntry entry) {
         if (!isMachineUsed) {
             isMachineUsed = true;
-            UsedStateMachines.add(machine);
+            application.markUsed();
         }
         try {
             return state.apply(entry, configuration == null ? Levels.NONE : configuration.levels());
@@ -263,12 +274,12 @@ final class Applier {
     }
 
     /** Frees disk space: commits the state or takes a snapshot, and keeps none of the log that it covers. */
-    void compactLog() {
+    public void compactLog() {
         loops.apply().execute(lifecycle.guard(() -> {
             if (configuration == null || isHalfRestored) {
                 return;
             }
-            if (committer.isDurable()) {
+            if (application.isOnDisk()) {
                 committer.compactLog();
             } else {
                 snapshotTaker.compactLog(this::metadata);
@@ -277,12 +288,12 @@ final class Applier {
     }
 
     /** Takes a snapshot that contains all entries applied so far. */
-    CompletableFuture<Snapshot> takeSnapshot() {
+    public CompletableFuture<Snapshot> takeSnapshot() {
         return takeSnapshot(1);
     }
 
     /** Takes a snapshot like {@link #takeSnapshot()}; fails if the entry at {@code index} is not applied yet. */
-    CompletableFuture<Snapshot> takeSnapshot(long index) {
+    public CompletableFuture<Snapshot> takeSnapshot(long index) {
         CompletableFuture<Snapshot> answer = snapshotTaker.request();
         loops.apply().execute(lifecycle.guard(() -> {
             if (configuration == null || isHalfRestored || lastApplied < index) {
@@ -295,13 +306,8 @@ final class Applier {
         return answer;
     }
 
-    /** Fails requests for snapshots because the node stops. */
-    void close() {
-        snapshotTaker.close();
-    }
-
     /** Replaces the state by the snapshot's. */
-    void install(Snapshot snapshot) {
+    public void install(Snapshot snapshot) {
         commitIndex = Math.max(commitIndex, snapshot.index());
         loops.apply().execute(lifecycle.guard(() -> restore(snapshot)));
     }
@@ -344,7 +350,7 @@ final class Applier {
         isHalfRestored = false;
         continueAfter(snapshot);
         snapshotTaker.restored(snapshot);
-        lifecycle.snapshotInstalled(snapshot);
+        reporter.snapshotInstalled(snapshot);
     }
 
     private void continueAfter(Snapshot snapshot) {

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,6 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.node;
 
 import io.raftkit.model.LogEntry;
-import io.raftkit.runtime.node.HeapBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

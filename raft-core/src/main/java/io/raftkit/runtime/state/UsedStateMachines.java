@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.state;
 
 import io.raftkit.spi.StateMachine;
 import java.lang.ref.Reference;

@@ -1,11 +1,9 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.node;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
-import io.raftkit.runtime.node.NodeScope;
-import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import jakarta.inject.Inject;
@@ -15,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The log: all entries in the store, and the most recent ones on the heap as well. */
 @NodeScope
-final class NodeLog {
+public final class NodeLog {
     private final LogStore store;
     private final LogTail tail;
 
@@ -23,54 +21,54 @@ final class NodeLog {
     private volatile long baseIndex;
 
     @Inject
-    NodeLog(LogStore store, RecoveredLog recovered, NodeSettings settings) {
+    public NodeLog(LogStore store, RecoveredLog recovered, NodeSettings settings) {
         this.store = store;
         this.tail = new LogTail(settings.config().logTailBytes());
         this.baseIndex = recovered.base().index();
     }
 
     /** Returns a stage that completes when the write is durable. */
-    CompletionStage<Void> write(Effect.Persist effect) {
+    public CompletionStage<Void> write(Effect.Persist effect) {
         tail.truncateAfter(effect.truncateAfter());
         tail.append(effect.entries());
         return store.write(new LogWrite(effect.hardState(), effect.truncateAfter(), effect.entries()));
     }
 
     /** Removes all entries; the next one follows {@code lastIncluded}, the end of a snapshot. */
-    CompletionStage<Void> reset(LogId lastIncluded) {
+    public CompletionStage<Void> reset(LogId lastIncluded) {
         baseIndex = lastIncluded.index();
         tail.clear();
         return store.reset(lastIncluded);
     }
 
     /** Removes the entries up to {@code upTo}, which a snapshot contains. */
-    void compact(LogId upTo) {
+    public void compact(LogId upTo) {
         baseIndex = upTo.index();
         store.compact(upTo);
     }
 
     /** Drops the entries up to {@code index} from the heap. The few that are read again come from the store. */
-    void dropFromHeap(long index) {
+    public void dropFromHeap(long index) {
         tail.dropUpTo(index);
     }
 
     /** Entries in {@code (after, upTo]} if they are on the heap. */
-    Optional<List<LogEntry>> readFromHeap(long after, long upTo, long maxBytes) {
+    public Optional<List<LogEntry>> readFromHeap(long after, long upTo, long maxBytes) {
         return tail.read(after, upTo, maxBytes);
     }
 
     /** Entries in {@code (after, upTo]}, from the heap or the store. May block. */
-    List<LogEntry> read(long after, long upTo, long maxBytes) {
+    public List<LogEntry> read(long after, long upTo, long maxBytes) {
         return readFromHeap(after, upTo, maxBytes).orElseGet(() -> store.read(after, upTo, maxBytes));
     }
 
     /** The index of the first entry, or if the log is empty, of the next one. */
-    long firstIndex() {
+    public long firstIndex() {
         return baseIndex + 1;
     }
 
     /** Whether the entry was removed because a snapshot contains it. */
-    boolean isCompacted(long index) {
+    public boolean isCompacted(long index) {
         return index <= baseIndex;
     }
 }

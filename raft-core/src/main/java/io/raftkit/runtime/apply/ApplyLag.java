@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.apply;
 
 import io.raftkit.model.NodeStatus;
 import io.raftkit.runtime.node.NodeScope;
@@ -13,7 +13,7 @@ import jakarta.inject.Inject;
  * would do no better.
  */
 @NodeScope
-final class ApplyLag {
+public final class ApplyLag {
     /** A node is behind if a committed entry has waited for so many election timeouts. */
     private static final int MAX_LAG_TIMEOUTS = 2;
 
@@ -32,7 +32,7 @@ final class ApplyLag {
     }
 
     /** Notes the status after a step, and returns whether the state machine is far behind. */
-    boolean update(NodeStatus status, long now) {
+    public boolean update(NodeStatus status, long now) {
         boolean isLate = now - awaitedSince > MAX_LAG_TIMEOUTS * electionTimeout;
         if (status.lastApplied() < awaitedIndex) {
             isBehind |= isLate;

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,12 +18,14 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RequestId;
+import io.raftkit.runtime.SingleNode;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.spi.NodeListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -38,13 +40,14 @@ class PendingProposalsTest {
     private final VirtualLoop loop = new VirtualLoop();
     private final NodeSettings settings = SingleNode.settings();
     private final NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
-    private final Lifecycle lifecycle = new Lifecycle(settings, NodeListener.NONE, loop);
+    private final Lifecycle lifecycle = new Lifecycle(settings);
     private final PendingProposals proposals = new PendingProposals(
             settings,
             loops,
-            new Inbox(loops, lifecycle, settings),
+            new Inbox(loops, lifecycle, new Measurements(settings), settings),
             new Peers(new MemoryNetwork().transport(NodeId.of("n1")), settings),
-            lifecycle);
+            lifecycle,
+            new Availability(settings, loop));
 
     private PendingProposals.Result acceptedAt(long term, long index) {
         PendingProposals.Result answer = new PendingProposals.Result();

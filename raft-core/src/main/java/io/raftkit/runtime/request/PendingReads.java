@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import io.raftkit.consensus.Message;
 import io.raftkit.error.RaftException;
@@ -7,12 +7,14 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RequestId;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Reads that arrive before the core is stepped form one batch with one id, so that many reads cost one message.
  */
 @NodeScope
-final class PendingReads {
+public final class PendingReads {
     /** Heap bytes per read, besides the query: its future and its place in the batch. */
     private static final long OVERHEAD_BYTES = 128;
 
@@ -133,6 +135,7 @@ final class PendingReads {
     private final EventLoop apply;
     private final StateMachine machine;
     private final Lifecycle lifecycle;
+    private final Availability availability;
 
     /** Used on the apply loop, as are the next two. */
     private final ReadsByIndex byIndex;
@@ -151,15 +154,17 @@ final class PendingReads {
             NodeLoops loops,
             Inbox inbox,
             Peers peers,
-            StateMachine machine,
-            Lifecycle lifecycle) {
+            ApplicationState application,
+            Lifecycle lifecycle,
+            Availability availability) {
         this.settings = settings;
         this.inbox = inbox;
         this.peers = peers;
         this.raft = loops.raft();
         this.apply = loops.apply();
-        this.machine = machine;
+        this.machine = application.machine();
         this.lifecycle = lifecycle;
+        this.availability = availability;
         this.pending = new PendingRequests<>(settings, loops);
         this.byIndex = new ReadsByIndex(pending::contains);
     }
@@ -238,7 +243,7 @@ final class PendingReads {
     }
 
     /** Answers reads once the state has applied {@code index}, which the leader has confirmed to be fresh enough. */
-    void ready(List<RequestId> ids, long index) {
+    public void ready(List<RequestId> ids, long index) {
         splitByOrigin(ids).forEach((origin, own) -> {
             if (origin.equals(settings.self())) {
                 awaitIndex(own, index);
@@ -249,11 +254,11 @@ final class PendingReads {
     }
 
     /** Fails reads that no leader can answer. */
-    void rejected(List<RequestId> ids, @Nullable NodeId leader) {
+    public void rejected(List<RequestId> ids, @Nullable NodeId leader) {
         splitByOrigin(ids).forEach((origin, own) -> {
             if (origin.equals(settings.self())) {
                 apply.execute(lifecycle.guard(
-                        () -> own.forEach(id -> pending.fail(id, () -> lifecycle.notLeader(leader)))));
+                        () -> own.forEach(id -> pending.fail(id, () -> availability.notLeader(leader)))));
             } else {
                 peers.send(origin, new Message.ReadIndexResponse(own, Message.ReadIndexResponse.REFUSED));
             }
@@ -278,19 +283,19 @@ final class PendingReads {
     }
 
     /** Handles reads that another server forwards because it takes this node for the leader. */
-    void onForwarded(NodeId from, Message.ReadIndex message) {
+    public void onForwarded(NodeId from, Message.ReadIndex message) {
         message.requests().stream()
                 .filter(id -> id.origin().equals(from))
                 .forEach(id -> inbox.offer(() -> id, message.mayUseLease()));
     }
 
     /** Notes reads of this node's clients that are being forwarded to the leader. */
-    void forwarded(Message.ReadIndex message) {
+    public void forwarded(Message.ReadIndex message) {
         pending.forwarded(message.requests().stream());
     }
 
     /** Continues forwarded reads with the leader's answer. */
-    void onResponse(Message.ReadIndexResponse response) {
+    public void onResponse(Message.ReadIndexResponse response) {
         List<RequestId> ids =
                 response.requests().stream().filter(pending::answered).toList();
         if (response.index() == Message.ReadIndexResponse.REFUSED) {
@@ -301,7 +306,7 @@ final class PendingReads {
     }
 
     /** Fails the reads that were forwarded to the previous leader, which may never answer. Clients can retry them. */
-    void leaderChanged(@Nullable NodeId leader) {
+    public void leaderChanged(@Nullable NodeId leader) {
         List<RequestId> unanswered = pending.removeForwarded();
         unanswered.sort(Comparator.comparingLong(RequestId::number));
         rejected(unanswered, leader);
@@ -326,12 +331,12 @@ final class PendingReads {
     }
 
     /** Lets reads wait until {@link #applied}, because a snapshot is being restored. On the apply loop. */
-    void suspend() {
+    public void suspend() {
         isSuspended = true;
     }
 
     /** Answers the reads that waited until {@code index} was applied. On the apply loop. */
-    void applied(long index) {
+    public void applied(long index) {
         isSuspended = false;
         lastApplied = index;
         byIndex.reached(index, this::answer);
@@ -362,7 +367,7 @@ final class PendingReads {
     }
 
     /** The size of the pending reads. From any thread. */
-    long bytes() {
+    public long bytes() {
         return pending.bytes();
     }
 

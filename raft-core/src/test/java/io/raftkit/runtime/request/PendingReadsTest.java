@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -12,12 +12,15 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RequestId;
+import io.raftkit.runtime.SingleNode;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.spi.NodeListener;
+import io.raftkit.runtime.state.ApplicationState;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,15 +39,16 @@ class PendingReadsTest {
     private final VirtualLoop loop = new VirtualLoop();
     private final NodeSettings settings = SingleNode.settings();
     private final NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
-    private final Lifecycle lifecycle = new Lifecycle(settings, NodeListener.NONE, loop);
-    private final Inbox inbox = new Inbox(loops, lifecycle, settings);
+    private final Lifecycle lifecycle = new Lifecycle(settings);
+    private final Inbox inbox = new Inbox(loops, lifecycle, new Measurements(settings), settings);
     private final PendingReads reads = new PendingReads(
             settings,
             loops,
             inbox,
             new Peers(new MemoryNetwork().transport(NodeId.of("n1")), settings),
-            new Echo(),
-            lifecycle);
+            ApplicationState.of(new Echo()),
+            lifecycle,
+            new Availability(settings, loop));
 
     /** Starts a read and hands it to the core. */
     private RequestId start(boolean mayUseLease) {

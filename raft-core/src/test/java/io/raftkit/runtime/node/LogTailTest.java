@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,6 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
-import io.raftkit.runtime.node.HeapBytes;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

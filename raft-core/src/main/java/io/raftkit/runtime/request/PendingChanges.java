@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Input;
@@ -15,6 +15,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RequestId;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes of the members or the leader that an administrator has requested. The leader's core times them out. */
 @NodeScope
-final class PendingChanges {
+public final class PendingChanges {
     private static final int MAX_PENDING = 1_000;
 
     /**
@@ -52,14 +53,22 @@ final class PendingChanges {
     private final Peers peers;
     private final NodeLoops loops;
     private final Lifecycle lifecycle;
+    private final Availability availability;
 
     @Inject
-    PendingChanges(NodeSettings settings, Inbox inbox, Peers peers, NodeLoops loops, Lifecycle lifecycle) {
+    PendingChanges(
+            NodeSettings settings,
+            Inbox inbox,
+            Peers peers,
+            NodeLoops loops,
+            Lifecycle lifecycle,
+            Availability availability) {
         this.settings = settings;
         this.inbox = inbox;
         this.peers = peers;
         this.loops = loops;
         this.lifecycle = lifecycle;
+        this.availability = availability;
         this.lastNumber = new AtomicLong(loops.raft().nanoTime());
     }
 
@@ -69,7 +78,7 @@ final class PendingChanges {
     }
 
     /** Hands leadership over to {@code target}, or to the best voter if that is null. */
-    CompletableFuture<Long> transferLeadership(@Nullable NodeId target, boolean mayForward) {
+    public CompletableFuture<Long> transferLeadership(@Nullable NodeId target, boolean mayForward) {
         return add(new Message.Change(nextId(), null, 0, target), mayForward);
     }
 
@@ -94,17 +103,17 @@ final class PendingChanges {
     }
 
     /** Handles changes that another server forwards because it considers this node the leader. */
-    void onForwarded(NodeId from, Message.ForwardProposals message) {
+    public void onForwarded(NodeId from, Message.ForwardProposals message) {
         message.changes().stream()
                 .filter(change -> change.id().origin().equals(from))
                 .forEach(change -> inbox.offer(input(change)));
     }
 
-    void done(Effect.Done effect) {
+    public void done(Effect.Done effect) {
         decide(effect.request(), Outcome.APPLIED, effect.index(), "", null);
     }
 
-    void notDone(Effect.NotDone effect) {
+    public void notDone(Effect.NotDone effect) {
         Pending refused = pending.get(effect.request());
         NodeId leader = effect.leader();
         if (effect.reason() == Effect.Failure.NOT_LEADER && leader != null && refused != null && refused.mayForward()) {
@@ -142,7 +151,7 @@ final class PendingChanges {
     }
 
     /** Whether this answers a change that was forwarded, which is then complete. */
-    boolean onResponse(Message.ProposalResponse response) {
+    public boolean onResponse(Message.ProposalResponse response) {
         boolean isOfChange = pending.containsKey(response.request());
         if (isOfChange) {
             String reason = response.result().toUtf8();
@@ -164,7 +173,8 @@ final class PendingChanges {
 
     private RaftException failure(Outcome outcome, String reason, @Nullable NodeId leader) {
         return switch (outcome) {
-            case NOT_LEADER -> reason.isEmpty() ? lifecycle.notLeader(leader) : new NotLeaderException(reason, leader);
+            case NOT_LEADER ->
+                reason.isEmpty() ? availability.notLeader(leader) : new NotLeaderException(reason, leader);
             case CONFLICT -> new ConfigurationConflictException(reason);
             case INVALID -> new InvalidRequestException(reason);
             case UNREACHABLE -> new UnreachableException(reason);

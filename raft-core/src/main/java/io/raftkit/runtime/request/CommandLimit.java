@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import io.raftkit.model.Bytes;
 
@@ -9,7 +9,7 @@ import io.raftkit.model.Bytes;
  * @param maxCommandBytes the user's limit
  * @param maxPayloadBytes the limit of the transport
  */
-record CommandLimit(int maxCommandBytes, int maxPayloadBytes) {
+public record CommandLimit(int maxCommandBytes, int maxPayloadBytes) {
     /** Throws an exception if the command is too long. */
     void check(Bytes command) {
         checkLength(command.length());
@@ -22,7 +22,7 @@ record CommandLimit(int maxCommandBytes, int maxPayloadBytes) {
     }
 
     /** Whether the user allows commands that the transport cannot carry. */
-    boolean isContradictory() {
+    public boolean isContradictory() {
         return maxCommandBytes > maxPayloadBytes;
     }
 

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.request;
 
 import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;

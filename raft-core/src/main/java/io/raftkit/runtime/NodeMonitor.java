@@ -1,0 +1,78 @@
+package io.raftkit.runtime;
+
+import io.raftkit.model.NodeGauges;
+import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.node.EarlyParts;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.NodeObserver;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Shows a node to its owner: status, health, gauges and measurements. From any thread, also before the start. */
+public final class NodeMonitor {
+    private final NodeSettings settings;
+    private final Lifecycle lifecycle;
+    private final Measurements measurements;
+
+    /** Returns null until the node has started. */
+    private final Supplier<@Nullable NodeComponent> node;
+
+    NodeMonitor(NodeSettings settings, EarlyParts parts, Supplier<@Nullable NodeComponent> node) {
+        this.settings = settings;
+        this.lifecycle = parts.lifecycle();
+        this.measurements = parts.measurements();
+        this.node = node;
+    }
+
+    public NodeId id() {
+        return settings.self();
+    }
+
+    /** See {@code RaftNode.status}. */
+    public NodeStatus status() {
+        return started().status();
+    }
+
+    /** See {@code RaftNode.health}. */
+    public NodeHealth health() {
+        NodeComponent started = node.get();
+        return started == null
+                ? new NodeHealth(false, false, Duration.ZERO, settings + " is not started")
+                : started.healthCheck().of(started.status());
+    }
+
+    /** See {@code RaftNode.gauges}. */
+    public NodeGauges gauges() {
+        return started().gauges().read();
+    }
+
+    /** See {@code RaftNode.observe}. */
+    public void observe(NodeObserver observer) {
+        measurements.observe(observer);
+        NodeComponent started = node.get();
+        if (started != null) {
+            // On the raft loop, so that no change is missed or comes in the wrong order.
+            started.loops().raft().execute(() -> measurements.reportPresent(started.status()));
+        }
+    }
+
+    /** The cause if the node has failed. */
+    public Optional<Throwable> failure() {
+        return lifecycle.failure();
+    }
+
+    /** The parts of the node. Throws {@link IllegalStateException} if it has never started. */
+    NodeComponent started() {
+        NodeComponent started = node.get();
+        if (started == null) {
+            throw new IllegalStateException(settings + " is not started");
+        }
+        return started;
+    }
+}

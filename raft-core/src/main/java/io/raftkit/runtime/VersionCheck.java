@@ -1,0 +1,30 @@
+package io.raftkit.runtime;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.Configuration;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import jakarta.inject.Inject;
+
+/** Stops a node whose application is older than the others': it would apply commands in another way. */
+@NodeScope
+final class VersionCheck {
+    private final int own;
+    private final Lifecycle lifecycle;
+
+    @Inject
+    VersionCheck(NodeSettings settings, Lifecycle lifecycle) {
+        this.own = settings.levels().application();
+        this.lifecycle = lifecycle;
+    }
+
+    /** Fails the node if the configuration has a later version in force than this node declares. */
+    void check(Configuration configuration) {
+        int inUse = configuration.levels().application();
+        if (inUse > own) {
+            lifecycle.fail(new InvalidRequestException("all members have declared version " + inUse
+                    + " of the application, and this node declares " + own + ": start it with the later version"));
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.raftkit.runtime.node;
+
+import io.raftkit.error.DiskFullException;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ServerRole;
+import io.raftkit.spi.EventLoop;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The conditions that keep this node from serving requests, and the errors that explain them to clients.
+ * {@link EventReporter} keeps them up to date; any thread may read them.
+ */
+public final class Availability {
+    private final NodeSettings settings;
+    private final EventLoop clock;
+
+    /** Null until the node has recovered. */
+    private volatile @Nullable ServerRole role;
+
+    private volatile boolean hasLostData;
+    private volatile boolean isRemoved;
+
+    /** Why this node cannot become a member, and what to do; null if there is no obstacle. */
+    private volatile @Nullable String obstacle;
+
+    private volatile boolean isDiskFull;
+    private volatile boolean isLeaderKnown;
+
+    /** When a leader was last known, or the node was created. */
+    private volatile long leaderKnownAt;
+
+    public Availability(NodeSettings settings, EventLoop clock) {
+        this.settings = settings;
+        this.clock = clock;
+        this.leaderKnownAt = clock.nanoTime();
+    }
+
+    void recovered(ServerRole first) {
+        role = first;
+    }
+
+    void roleChanged(NodeStatus status) {
+        role = status.role();
+        if (isLeaderKnown) {
+            leaderKnownAt = clock.nanoTime();
+        }
+        isLeaderKnown = status.leader() != null;
+        hasLostData &= role == ServerRole.NEWCOMER;
+        obstacle = role == ServerRole.NEWCOMER ? obstacle : null;
+    }
+
+    /** A configuration that precedes this node's removal may arrive late, and does not undo it. */
+    void reconfigured(Configuration configuration, boolean precedesRemoval) {
+        isRemoved = precedesRemoval || (isRemoved && !configuration.concerns(settings.self()));
+    }
+
+    void identityLost() {
+        hasLostData = true;
+    }
+
+    void removed() {
+        isRemoved = true;
+    }
+
+    void obstacleFound(String reason) {
+        obstacle = reason;
+    }
+
+    void obstacleGone() {
+        obstacle = null;
+    }
+
+    void diskFull() {
+        isDiskFull = true;
+    }
+
+    void diskHasRoom() {
+        isDiskFull = false;
+    }
+
+    /** Whether this node led when its role last changed. */
+    public boolean isLeader() {
+        return role == ServerRole.LEADER;
+    }
+
+    /** Whether others have told this node that it was removed from the cluster. */
+    public boolean isRemoved() {
+        return isRemoved;
+    }
+
+    /** Whether the disk of the log is full. */
+    public boolean isDiskFull() {
+        return isDiskFull;
+    }
+
+    /** Whether this node leads, but has no space for new entries. */
+    public boolean isLeaderWithFullDisk() {
+        return isDiskFull && isLeader();
+    }
+
+    /** The error for commands while the leader's disk is full. */
+    public DiskFullException diskFullException() {
+        return new DiskFullException("the disk of the leader's log is full: the command was not appended");
+    }
+
+    /** The error for a request that needs a leader, with the reason why this node knows none. */
+    public NotLeaderException notLeader(@Nullable NodeId leader) {
+        String reason = exclusion();
+        if (reason != null) {
+            return new NotLeaderException(reason, isRemoved ? leader : null);
+        }
+        return role == ServerRole.LEARNER && leader == null
+                ? new NotLeaderException(settings + " does not vote, and knows no leader at present", null)
+                : new NotLeaderException(settings.self(), leader);
+    }
+
+    /** Why this node takes no part in its cluster; null if it does. */
+    public @Nullable String exclusion() {
+        if (hasLostData) {
+            return settings + " has lost its data and takes no part in its cluster: ask another node";
+        }
+        if (isRemoved) {
+            return settings + " was removed from its cluster: ask another node";
+        }
+        String reason = obstacle;
+        if (reason != null) {
+            return settings + " does not take part yet: " + reason;
+        }
+        if (role != ServerRole.NEWCOMER) {
+            return null;
+        }
+        return settings.joinAs() == null
+                ? settings + " is new, and the first election waits until all of " + settings.members()
+                        + " have been started"
+                : settings + " has not been added yet to the cluster that it joins through " + settings.others();
+    }
+
+    /** The time since a leader was last known, or since the start; zero if one is known. */
+    public Duration withoutLeader() {
+        return isLeaderKnown ? Duration.ZERO : Duration.ofNanos(clock.nanoTime() - leaderKnownAt);
+    }
+}

@@ -1,0 +1,97 @@
+package io.raftkit.runtime.node;
+
+import io.raftkit.spi.DiskListener;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Compacts the log if its disk runs short of space or old entries are damaged, and lets a leader with a full disk hand
+ * over its leadership.
+ */
+public final class DiskPolicy implements DiskListener {
+    /** A leader that is elected again while its disk is still full keeps leading for so many reports of that. */
+    private static final int MIN_REPORTS_BETWEEN_HANDOVERS = 16;
+
+    private final Availability availability;
+    private final EventReporter reporter;
+
+    private volatile Runnable compact = () -> {};
+    private volatile Supplier<CompletableFuture<Long>> transferLeadership = CompletableFuture::new;
+
+    /** Reports since the disk became full; used on the disk loop. */
+    private int fullDiskReports;
+
+    /** The number of reports at which leadership is handed over again. */
+    private volatile int nextHandover;
+
+    DiskPolicy(Availability availability, EventReporter reporter) {
+        this.availability = availability;
+        this.reporter = reporter;
+    }
+
+    /**
+     * Sets the actions of the recovered node. The log store may report earlier, while it recovers.
+     *
+     * @param compaction compacts the log
+     * @param transfer hands leadership over; its future fails if the leader does not change
+     */
+    public void connect(Runnable compaction, Supplier<CompletableFuture<Long>> transfer) {
+        transferLeadership = transfer;
+        compact = compaction;
+    }
+
+    /** The state on disk cannot be committed, and this node applies no commands until it can. */
+    public void applyingWaitsForSpace() {
+        reporter.applyingWaitsForSpace();
+        if (availability.isLeader()) {
+            var unused = transferLeadership.get();
+        }
+    }
+
+    @Override
+    public void runsShort() {
+        compact.run();
+    }
+
+    @Override
+    public void unreadable() {
+        compact.run();
+    }
+
+    @Override
+    public void full() {
+        compact.run();
+        if (!availability.isDiskFull()) {
+            reporter.diskFull();
+        }
+        fullDiskReports++;
+        if (availability.isLeader() && fullDiskReports >= nextHandover) {
+            handOver();
+        }
+    }
+
+    /**
+     * Hands leadership over when the disk becomes full. If leadership comes back, the other disks are probably full as
+     * well: then the number of reports until the next attempt doubles each time. A handover that failed is tried again
+     * with the next report.
+     */
+    private void handOver() {
+        nextHandover = 2 * Math.max(fullDiskReports, MIN_REPORTS_BETWEEN_HANDOVERS);
+        var unused = transferLeadership.get().exceptionally(e -> {
+            nextHandover = 0;
+            return 0L;
+        });
+    }
+
+    @Override
+    public void hasRoom() {
+        fullDiskReports = 0;
+        nextHandover = 0;
+        reporter.diskHasRoom();
+    }
+
+    @Override
+    public void synced(long nanos) {
+        reporter.synced(nanos);
+    }
+}

@@ -1,0 +1,231 @@
+package io.raftkit.runtime.node;
+
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ServerRole;
+import io.raftkit.model.Snapshot;
+import io.raftkit.model.SnapshotProgress;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.NodeListener;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports each event of a node to all that it concerns, in this order: the node's {@link Availability}, the log, the
+ * observer and the listener. So a listener that sends a request finds the event in force. From any thread.
+ */
+public final class EventReporter {
+    private static final Logger LOG = LoggerFactory.getLogger(EventReporter.class);
+
+    private final NodeSettings settings;
+    private final NodeListener listener;
+    private final EventLoop loop;
+    private final Availability availability;
+    private final Measurements measurements;
+
+    /** Servers that have sent an invalid message: logged once each. */
+    private final Set<NodeId> suspects = ConcurrentHashMap.newKeySet();
+
+    EventReporter(
+            NodeSettings settings,
+            NodeListener listener,
+            EventLoop loop,
+            Availability availability,
+            Measurements measurements) {
+        this.settings = settings;
+        this.listener = listener;
+        this.loop = loop;
+        this.availability = availability;
+        this.measurements = measurements;
+    }
+
+    /** The loop that calls the listener, which may block. */
+    public EventLoop loop() {
+        return loop;
+    }
+
+    /** Reports what the node has recovered from its stores. */
+    public void recovered(NodeStatus status) {
+        availability.recovered(status.role());
+        measurements.reportPresent(status);
+        if (status.role() != ServerRole.NEWCOMER) {
+            return;
+        }
+        if (settings.joinAs() != null) {
+            LOG.info("{} joins the cluster through {}", settings, settings.others());
+        } else {
+            LOG.info(
+                    "{} has an empty log: either it is new, or its data was lost. The first election of a new cluster"
+                            + " waits until all of {} have connected to each other",
+                    settings,
+                    settings.members());
+        }
+    }
+
+    /** Tells the listener that the node has failed; {@link Lifecycle} has logged the cause. */
+    public void failed(Throwable cause) {
+        callListener(() -> listener.failed(cause));
+    }
+
+    public void roleChanged(NodeStatus status) {
+        availability.roleChanged(status);
+        Object leader = status.leader() == null ? "unknown" : status.leader();
+        LOG.info("{} {} in term {}, leader {}", settings, status.role(), status.term(), leader);
+        measurements.report(each -> each.roleChanged(status));
+        callListener(() -> listener.roleChanged(status));
+    }
+
+    /** Reports a configuration. One that precedes this node's removal may arrive late, and does not undo it. */
+    public void reconfigured(Configuration configuration, boolean precedesRemoval) {
+        availability.reconfigured(configuration, precedesRemoval);
+        Object change = configuration.isJoint() ? ", joint with " + configuration.outgoing() : "";
+        LOG.info("{} configuration: {}{}", settings, configuration.members(), change);
+        measurements.report(each -> each.configurationChanged(configuration));
+        callListener(() -> listener.configurationChanged(configuration));
+    }
+
+    /** Reports that the cluster knows this node by another incarnation than the one on its disk. */
+    public void identityLost(Incarnation expected) {
+        availability.identityLost();
+        LOG.error(
+                "{} has an empty disk, but is a member of its cluster with incarnation {}: its data was lost. It"
+                        + " neither votes nor acknowledges entries until the leader has re-added it as a learner, a"
+                        + " minute after it last heard from that incarnation. If the disk was only not mounted, stop"
+                        + " the node, and start it with the disk",
+                settings,
+                expected);
+        callListener(listener::identityLost);
+    }
+
+    /** Reports how the first members that this node was given differ from those of others; empty if they agree. */
+    public void membersDiffer(List<String> differences) {
+        if (differences.isEmpty()) {
+            availability.obstacleGone();
+            LOG.info("{}: all members have the same list of members now", settings);
+        } else {
+            String obstacle = "no cluster can begin, because its members were given different lists: "
+                    + String.join("; ", differences) + ". Correct the lists, and restart the nodes that have another";
+            availability.obstacleFound(obstacle);
+            LOG.error("{}: {}", settings, obstacle);
+        }
+        callListener(() -> listener.membersDiffer(differences));
+    }
+
+    /** Reports that the others have a cluster without this node. */
+    public void notAMember(Configuration cluster) {
+        String obstacle = "it is not a member of the cluster of " + cluster.members()
+                + ": add it there by changeMembership(..), or restart it with join(..)";
+        availability.obstacleFound(obstacle);
+        LOG.error("{} does not take part: {}", settings, obstacle);
+        callListener(() -> listener.notAMember(cluster));
+    }
+
+    public void removed(long configurationIndex) {
+        availability.removed();
+        LOG.warn("{} was removed from its cluster by entry {}: it can be stopped now", settings, configurationIndex);
+        callListener(listener::removed);
+    }
+
+    /** Reports, on the leader, that a member has restarted with an empty disk. */
+    public void memberLostData(NodeId member, Incarnation now) {
+        LOG.error(
+                "{}: {} has lost its data, and its new incarnation is {}. It neither votes nor acknowledges entries"
+                        + " until it is re-added as a learner: by this leader in a minute if it may join, or by you",
+                settings,
+                member,
+                now);
+        callListener(() -> listener.memberLostData(member, now));
+    }
+
+    /** Reports an invalid message, which was ignored. */
+    public void suspicious(NodeId from, String reason) {
+        if (suspects.add(from)) {
+            LOG.error("{} ignores an invalid message from {}: {}", settings, from, reason);
+        }
+        callListener(() -> listener.suspicious(from, reason));
+    }
+
+    /**
+     * Reports that the state machine or a callback has not returned for an election timeout.
+     *
+     * @param stack the stack of the blocked thread, if it is known
+     */
+    public void applyingIsHeldUp(@Nullable Throwable stack) {
+        LOG.warn(
+                "{}: the state machine, or a callback of a future, has not returned for an election timeout. Until it"
+                        + " does, this node applies no commands and answers no queries",
+                settings,
+                stack);
+        measurements.report(each -> each.heldUp("the state machine or a callback"));
+    }
+
+    /** Reports that the state on disk cannot be committed, and that this node applies no commands until it can. */
+    void applyingWaitsForSpace() {
+        LOG.warn("{} applies no commands until the disk of its state has space", settings);
+    }
+
+    /** Reports that the listener has not returned for an election timeout. */
+    public void listenerIsHeldUp(@Nullable Throwable stack) {
+        LOG.warn(
+                "{}: the listener has not returned for an election timeout, and gets no further events until it does",
+                settings,
+                stack);
+        measurements.report(each -> each.heldUp("the listener"));
+    }
+
+    void diskFull() {
+        availability.diskFull();
+        LOG.error(
+                "{}: the disk of the log is full. While this node leads, it refuses commands, answers queries, and"
+                        + " tries to hand over its leadership. It accepts commands again once there is space",
+                settings);
+        callListener(listener::diskFull);
+    }
+
+    void diskHasRoom() {
+        availability.diskHasRoom();
+        LOG.info("{}: the disk of the log has space again", settings);
+        callListener(listener::diskHasRoom);
+    }
+
+    void synced(long nanos) {
+        measurements.report(each -> each.synced(nanos));
+        callListener(() -> listener.synced(nanos));
+    }
+
+    public void snapshotTaken(Snapshot snapshot) {
+        LOG.info("{} took a snapshot up to {}, {} bytes", settings, snapshot.lastIncluded(), snapshot.sizeBytes());
+        measurements.report(each -> each.snapshotTaken(snapshot));
+        callListener(() -> listener.snapshotTaken(snapshot));
+    }
+
+    public void snapshotProgress(SnapshotProgress progress) {
+        callListener(() -> listener.snapshotProgress(progress));
+    }
+
+    public void snapshotInstalled(Snapshot snapshot) {
+        LOG.info(
+                "{} restored the snapshot up to {}, {} bytes", settings, snapshot.lastIncluded(), snapshot.sizeBytes());
+        measurements.report(each -> each.snapshotInstalled(snapshot));
+        callListener(() -> listener.snapshotInstalled(snapshot));
+    }
+
+    /** Schedules a call to the listener. An exception from it does not affect the node. */
+    private void callListener(Runnable event) {
+        if (!listener.equals(NodeListener.NONE)) {
+            loop.execute(() -> {
+                try {
+                    event.run();
+                } catch (RuntimeException | Error e) {
+                    LOG.warn("{}: the listener threw an exception", settings, e);
+                }
+            });
+        }
+    }
+}

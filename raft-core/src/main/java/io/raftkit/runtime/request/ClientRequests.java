@@ -1,0 +1,166 @@
+package io.raftkit.runtime.request;
+
+import io.raftkit.error.NodeStoppedException;
+import io.raftkit.error.RaftException;
+import io.raftkit.model.Applied;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Published;
+import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.node.EarlyParts;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.Measurements;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.NodeObserver.Request;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entrance for the requests of a node's clients. Refuses them unless the node runs, passes each to the part that
+ * handles it, measures the time until its answer, and fails the pending ones when the node stops. From any thread.
+ */
+public final class ClientRequests {
+    private final NodeSettings settings;
+    private final CommandLimit commandLimit;
+    private final Lifecycle lifecycle;
+    private final Measurements measurements;
+    private final EventLoop clock;
+    private final Supplier<@Nullable StartedNode> node;
+
+    /** Called when the node fails or is closed, perhaps several times. Ordered, so that simulations repeat. */
+    private final Set<Runnable> onStop = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    /** Requests go to the result of {@code node}, which is null until the node has started. */
+    public ClientRequests(
+            NodeSettings settings, CommandLimit commandLimit, EarlyParts parts, Supplier<@Nullable StartedNode> node) {
+        this.settings = settings;
+        this.commandLimit = commandLimit;
+        this.lifecycle = parts.lifecycle();
+        this.measurements = parts.measurements();
+        this.clock = parts.reporter().loop();
+        this.node = node;
+    }
+
+    /** See {@code RaftNode.propose}. */
+    public CompletableFuture<Bytes> propose(Bytes command) {
+        commandLimit.check(command);
+        return submit(Request.COMMAND, started -> started.proposals().propose(command));
+    }
+
+    /** See {@code RaftNode.apply}. */
+    public CompletableFuture<Applied> apply(Bytes command) {
+        commandLimit.check(command);
+        return submit(Request.COMMAND, started -> started.proposals().apply(command, false));
+    }
+
+    /** Proposes an encoded request of a session. */
+    CompletableFuture<Applied> applyOfSession(Bytes request) {
+        return submit(Request.COMMAND, started -> started.proposals().apply(request, true));
+    }
+
+    /**
+     * Queries a state that contains every write acknowledged before.
+     *
+     * @param mayUseLease whether the leader may rely on its lease, if the configuration has one
+     */
+    public CompletableFuture<Bytes> read(Bytes query, boolean mayUseLease) {
+        return submit(Request.QUERY, started -> started.reads().read(query, mayUseLease));
+    }
+
+    /** Queries a state that has applied {@code index}; the present state if that is 0. */
+    public CompletableFuture<Bytes> readAt(long index, Bytes query) {
+        return submit(Request.QUERY, started -> started.reads().readAt(index, query));
+    }
+
+    /** Queries a state that contains every write acknowledged more than {@code stalenessNanos} ago. */
+    public CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query) {
+        return submit(Request.QUERY, started -> started.reads().readWithin(stalenessNanos, query));
+    }
+
+    /** See {@code RaftAccess.events}. */
+    public CompletableFuture<List<Published>> events(long index) {
+        return submit(started -> started.events().after(index));
+    }
+
+    /** See {@code RaftNode.changeMembership}; {@code mayForward} as {@code RaftNode.administration} does. */
+    public CompletableFuture<Long> changeMembership(Configuration target, long expectedIndex, boolean mayForward) {
+        return submit(
+                Request.ADMINISTRATION,
+                started -> started.changes().changeMembership(target, expectedIndex, mayForward));
+    }
+
+    /** See {@code RaftNode.transferLeadership}; null for the best voter. */
+    public CompletableFuture<Long> transferLeadership(@Nullable NodeId target, boolean mayForward) {
+        return submit(Request.ADMINISTRATION, started -> started.changes().transferLeadership(target, mayForward));
+    }
+
+    /** See {@code RaftNode.snapshot}. */
+    public CompletableFuture<Snapshot> snapshot() {
+        return submit(Request.ADMINISTRATION, started -> started.takeSnapshot());
+    }
+
+    private <T> CompletableFuture<T> submit(Request kind, Function<StartedNode, CompletableFuture<T>> request) {
+        if (!measurements.isObserved()) {
+            return submit(request);
+        }
+        long begun = clock.nanoTime();
+        CompletableFuture<T> answer = submit(request);
+        var unused = answer.whenComplete((result, failure) -> {
+            long nanos = clock.nanoTime() - begun;
+            measurements.report(each -> each.answered(kind, nanos, failure));
+        });
+        return answer;
+    }
+
+    private <T> CompletableFuture<T> submit(Function<StartedNode, CompletableFuture<T>> request) {
+        StartedNode started = node.get();
+        if (started == null) {
+            return CompletableFuture.failedFuture(new NodeStoppedException(settings + " is not started"));
+        }
+        if (!lifecycle.isRunning()) {
+            return CompletableFuture.failedFuture(lifecycle.stopped());
+        }
+        CompletableFuture<T> answer;
+        try {
+            answer = request.apply(started);
+        } catch (RaftException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        if (!lifecycle.isRunning()) {
+            // The node has stopped meanwhile, and may have failed its pending requests before this one was added.
+            failPending(started);
+        }
+        return answer;
+    }
+
+    /** Lets a session fail the commands that it holds when the node stops, or at once if it has. */
+    void onStop(Runnable action) {
+        onStop.add(action);
+        if (!lifecycle.isRunning()) {
+            action.run();
+        }
+    }
+
+    /** Removes an action of {@link #onStop(Runnable)}. */
+    void forget(Runnable action) {
+        onStop.remove(action);
+    }
+
+    /** Fails all requests without an answer, because the node has stopped. May be called several times. */
+    public void failPending(StartedNode started) {
+        List.copyOf(onStop).forEach(Runnable::run);
+        started.proposals().close();
+        started.reads().close();
+        started.changes().close();
+        started.events().close(lifecycle::stopped);
+        started.snapshotTaker().close();
+    }
+}

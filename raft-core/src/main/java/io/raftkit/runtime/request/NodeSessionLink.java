@@ -1,0 +1,109 @@
+package io.raftkit.runtime.request;
+
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.model.Applied;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClockReading;
+import io.raftkit.model.ClusterId;
+import io.raftkit.runtime.node.Availability;
+import io.raftkit.runtime.node.EarlyParts;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.session.SessionRequest;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.SessionLink;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** How a session reaches the cluster through a node in its own process. Its timers run on the node's bulk loop. */
+public final class NodeSessionLink implements SessionLink {
+    private final NodeSettings settings;
+    private final CommandLimit commandLimit;
+    private final Lifecycle lifecycle;
+    private final Availability availability;
+    private final ClientRequests requests;
+    private final Supplier<StartedNode> node;
+
+    /** {@code node} throws {@link IllegalStateException} until the node has started. */
+    public NodeSessionLink(
+            NodeSettings settings,
+            CommandLimit commandLimit,
+            EarlyParts parts,
+            ClientRequests requests,
+            Supplier<StartedNode> node) {
+        this.settings = settings;
+        this.commandLimit = commandLimit;
+        this.lifecycle = parts.lifecycle();
+        this.availability = parts.availability();
+        this.requests = requests;
+        this.node = node;
+    }
+
+    @Override
+    public CompletableFuture<Applied> applyRequest(Bytes request) {
+        return requests.applyOfSession(request);
+    }
+
+    @Override
+    public CompletableFuture<Applied> applyRequest(Bytes request, ClusterId only) {
+        return cluster().equals(only)
+                ? applyRequest(request)
+                : CompletableFuture.failedFuture(
+                        new NotLeaderException(settings + " does not belong to the cluster " + only, null));
+    }
+
+    @Override
+    public ClusterId cluster() {
+        return node.get().status().configuration().clusterId();
+    }
+
+    @Override
+    public void check(Bytes command) {
+        commandLimit.checkLength(command.length() + SessionRequest.HEADER_BYTES);
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        bulk().schedule(delay.toNanos(), lifecycle.guard(task));
+    }
+
+    private EventLoop bulk() {
+        return node.get().loops().bulk();
+    }
+
+    @Override
+    public void onClose(Runnable action) {
+        requests.onStop(action);
+    }
+
+    @Override
+    public void forget(Runnable action) {
+        requests.forget(action);
+    }
+
+    @Override
+    public long nanoTime() {
+        return bulk().nanoTime();
+    }
+
+    @Override
+    public ClockReading clocks() {
+        return bulk().clocks();
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return availability.isRemoved();
+    }
+
+    @Override
+    public long maxPendingBytes() {
+        return settings.config().maxPendingBytes();
+    }
+
+    @Override
+    public Duration requestTimeout() {
+        return settings.config().requestTimeout();
+    }
+}

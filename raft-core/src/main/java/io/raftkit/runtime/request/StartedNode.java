@@ -1,0 +1,29 @@
+package io.raftkit.runtime.request;
+
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.session.EventFeed;
+import io.raftkit.runtime.snapshot.SnapshotTaker;
+import java.util.concurrent.CompletableFuture;
+
+/** The parts of a started node that handle the requests of clients. */
+public interface StartedNode {
+    PendingProposals proposals();
+
+    PendingReads reads();
+
+    PendingChanges changes();
+
+    EventFeed events();
+
+    SnapshotTaker snapshotTaker();
+
+    NodeLoops loops();
+
+    /** One consistent view of the node, taken after the latest step. */
+    NodeStatus status();
+
+    /** Takes a snapshot that contains all entries applied so far. */
+    CompletableFuture<Snapshot> takeSnapshot();
+}
