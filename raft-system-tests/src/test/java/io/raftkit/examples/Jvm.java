@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -30,15 +31,25 @@ public final class Jvm {
     private static final List<String> JARS_FIRST =
             Stream.concat(JARS.stream(), CLASS_PATH.stream()).distinct().toList();
 
-    private static final Path ARCHIVE = sharedArchive();
+    private static final Path ARCHIVE = Path.of(
+                    "target", "cds-%08x.jsa".formatted(Objects.hash(JARS, Runtime.version())))
+            .toAbsolutePath();
+
+    /** Creating the archive takes as long as several starts, so it does not pay for the few of the quick tier. */
+    private static final int STARTS_WITHOUT_ARCHIVE = 4;
+
+    private static final AtomicInteger STARTS = new AtomicInteger();
 
     private Jvm() {}
 
     /** The command that runs {@code program} with further options of the JVM. Add its arguments to the result. */
     public static List<String> command(Class<?> program, String... options) {
         // A JVM that cannot use the archive runs without it, and must not say so in the program's output.
-        List<String> command = java(JARS_FIRST, "-XX:SharedArchiveFile=" + ARCHIVE, "-Xlog:disable");
-        command.add("-Xlog:all=warning:stderr");
+        List<String> command = java(JARS_FIRST, "-Xlog:disable", "-Xlog:all=warning:stderr");
+        if (STARTS.incrementAndGet() > STARTS_WITHOUT_ARCHIVE || isArchiveCurrent()) {
+            requireArchive();
+            command.add("-XX:SharedArchiveFile=" + ARCHIVE);
+        }
         command.addAll(List.of(options));
         command.add(program.getName());
         return command;
@@ -56,19 +67,20 @@ public final class Jvm {
     }
 
     /** The first JVM that needs the archive creates it. The others, and later builds with the same jars, reuse it. */
-    private static Path sharedArchive() {
-        String name = "cds-%08x".formatted(Objects.hash(JARS, Runtime.version()));
-        Path archive = Path.of("target", name + ".jsa").toAbsolutePath();
-        try (FileChannel channel = FileChannel.open(archive.resolveSibling(name + ".lock"), CREATE, WRITE)) {
+    private static synchronized void requireArchive() {
+        try (FileChannel channel = FileChannel.open(Path.of(ARCHIVE + ".lock"), CREATE, WRITE)) {
             var unused = channel.lock(); // until the channel is closed
-            long created = archive.toFile().lastModified();
-            if (JARS.stream().anyMatch(jar -> new File(jar).lastModified() > created)) {
-                create(archive);
+            if (!isArchiveCurrent()) {
+                create(ARCHIVE);
             }
-            return archive;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static boolean isArchiveCurrent() {
+        long created = ARCHIVE.toFile().lastModified();
+        return JARS.stream().noneMatch(jar -> new File(jar).lastModified() > created);
     }
 
     private static void create(Path archive) throws IOException {
