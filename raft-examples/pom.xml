@@ -112,6 +112,13 @@
           </archive>
         </configuration>
       </plugin>
+      <plugin> <!-- simulated nodes log each of their faults -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+        </configuration>
+      </plugin>
       <!-- One runnable jar beside the thin artifact, which stays what other modules depend on. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -21,6 +21,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.raftkit</groupId>
       <artifactId>raft-examples</artifactId>
       <scope>test</scope>
@@ -124,13 +128,6 @@
             <maven.home>${maven.home}</maven.home>
             <raftkit.repository>${settings.localRepository}</raftkit.repository>
           </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin> <!-- there are only tests -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
     </plugins>

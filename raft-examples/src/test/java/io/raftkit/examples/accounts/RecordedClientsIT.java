@@ -2,27 +2,25 @@ package io.raftkit.examples.accounts;
 
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
-import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
-import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.NodeId;
+import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.testkit.history.Call;
 import io.raftkit.testkit.history.Checker;
 import io.raftkit.testkit.history.HistoryRecorder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 public class RecordedClientsIT {
+    @AutoClose
+    private final TestCluster<AccountsTest.Accounts> cluster = TestCluster.start(3, AccountsTest.Accounts::new);
+
     private final HistoryRecorder recorder = new HistoryRecorder(System::nanoTime);
 
     @Test
     void answersOfThreeNodesAreLinearizable() {
-        MemoryNetwork network = new MemoryNetwork();
-        List<RaftNode> nodes =
-                Stream.of("n1", "n2", "n3").map(id -> start(id, network)).toList();
+        List<RaftNode> nodes = cluster.nodes();
         List<Session> sessions =
                 nodes.stream().map(node -> Session.open(node).join()).toList();
 
@@ -31,10 +29,8 @@ public class RecordedClientsIT {
                             add("client 1", sessions.get(0), i % 7),
                             add("client 2", sessions.get(1), -i % 5),
                             balance("client 3", nodes.get(2)))
-                    .exceptionally(failure -> null) // the recorder notes it
                     .join();
         }
-        nodes.forEach(RaftNode::close);
 
         Checker.linearizable(new AccountsTest.AccountsModel())
                 .check(recorder.history())
@@ -52,17 +48,5 @@ public class RecordedClientsIT {
     private CompletableFuture<Bytes> balance(String client, RaftNode node) {
         return recorder.query(
                 client, Call.of("balance", null).on("alice"), () -> node.query(Bytes.utf8("alice")), Bytes::toUtf8);
-    }
-
-    private static RaftNode start(String id, MemoryNetwork network) {
-        return RaftNode.builder()
-                .id(NodeId.of(id))
-                .members("n1=memory:1", "n2=memory:2", "n3=memory:3")
-                .stateMachine(new AccountsTest.Accounts())
-                .log(new MemoryLogStore())
-                .snapshots(new MemorySnapshotStore())
-                .transport(network.transport(NodeId.of(id)))
-                .build()
-                .start();
     }
 }

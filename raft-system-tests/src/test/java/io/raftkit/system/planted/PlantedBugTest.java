@@ -43,7 +43,7 @@ class PlantedBugTest {
     void textsAreReplacedRegardlessOfWhiteSpace() {
         Map<String, String> sources = Map.of("A.java", "zero one three", "B.java", "x; a\n\t  b(); y;");
 
-        Map<String, String> planted = PlantedBug.parse("half", BUG).plantIn(sources::get);
+        Map<String, String> planted = PlantedBug.parse("half", BUG).plantIn(file -> sources.getOrDefault(file, ""));
 
         assertThat(planted).isEqualTo(Map.of("A.java", "zero two ", "B.java", "x; c();\nd(); y;"));
     }

@@ -1,9 +1,11 @@
-package io.raftkit.coordination;
+package io.raftkit.system.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.StateMachines;
+import io.raftkit.coordination.Coordination;
+import io.raftkit.coordination.Held;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -15,7 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The examples in {@code docs/COORDINATION.md} are those that this class has compiled. */
-class ManualTest {
+class CoordinationGuideTest {
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
 
     /** What the examples use. */
@@ -65,7 +67,7 @@ class ManualTest {
     @Test
     void examplesCompileAsPrinted() throws IOException {
         String compiled = withoutSpaces(Files.readString(
-                Path.of("src/test/java", ManualTest.class.getName().replace('.', '/') + ".java")));
+                Path.of("src/test/java", CoordinationGuideTest.class.getName().replace('.', '/') + ".java")));
         List<String> printed = EXAMPLE.matcher(Files.readString(Path.of("../docs/COORDINATION.md")))
                 .results()
                 .map(example -> withoutSpaces(example.group(1)))
