@@ -1,6 +1,7 @@
 package io.raftkit.testkit.cluster;
 
 import io.raftkit.RaftNode;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -136,11 +137,13 @@ public final class TestCluster<S> implements AutoCloseable {
         });
     }
 
-    /** Waits for the {@link #leader}, and returns the other nodes that run and are not isolated. */
+    /** Waits for the {@link #leader}, and returns the other members that run and are not isolated. */
     public List<RaftNode> followers() {
         RaftNode leader = leader();
+        Configuration configuration = leader.status().configuration();
         return nodes().stream()
                 .filter(node -> !node.equals(leader) && !isolated.contains(node.id()))
+                .filter(node -> configuration.member(node.id()).isPresent())
                 .toList();
     }
 
@@ -173,7 +176,8 @@ public final class TestCluster<S> implements AutoCloseable {
      * Ends a node as if its process were killed. It sends nothing more, so a leader does not hand over: the others see
      * its connections close, and elect a new one. Its pending requests fail.
      *
-     * <p>Its stores are closed, and keep all that was written. {@code Simulation} also tests a loss of power.
+     * <p>Its stores and its state machine are closed, and keep all that was written. {@code Simulation} and {@code
+     * DurableStateMachineContract} also test a loss of power.
      *
      * @throws IllegalStateException if it does not run
      */
@@ -239,14 +243,15 @@ public final class TestCluster<S> implements AutoCloseable {
 
     /**
      * Waits until a node has failed, which then does not fail the test. The node is closed, and can be restarted.
+     * Failures of other nodes do not end this wait: call it for each node that you expect to fail.
      *
      * @return what {@link RaftNode#failure} returns
      * @throws IllegalStateException if the node was stopped without having failed
      */
     public Throwable awaitFailure(NodeId id) {
         TestNode<S> node = testNode(id);
-        node.expectFailure();
-        return awaitValue("a failure of " + id, node::takeFailure);
+        node.requireRunningOrFailed();
+        return poll("a failure of " + id, node::takeFailure);
     }
 
     /**
@@ -259,10 +264,16 @@ public final class TestCluster<S> implements AutoCloseable {
     }
 
     private <T> T awaitValue(String what, Supplier<Optional<T>> attempt) {
+        return poll(what, () -> {
+            nodes.values().forEach(TestNode::requireNoFailure);
+            return attempt.get();
+        });
+    }
+
+    private <T> T poll(String what, Supplier<Optional<T>> attempt) {
         long begun = System.nanoTime();
         while (true) {
             requireOpen();
-            nodes.values().forEach(TestNode::requireNoFailure);
             boolean isLast = Duration.ofNanos(System.nanoTime() - begun).compareTo(waitLimit) >= 0;
             Optional<T> value = attempt.get();
             if (value.isPresent()) {
@@ -306,7 +317,8 @@ public final class TestCluster<S> implements AutoCloseable {
     }
 
     /**
-     * Closes all nodes with their stores, transports and threads. Further calls do nothing.
+     * Closes all nodes with their stores, transports and threads. Further calls do nothing. Does not wait for
+     * followers: call {@link #awaitApplied} first to learn whether they fail at the last commands.
      *
      * @throws AssertionError if a node has failed and the test did not {@linkplain #awaitFailure expect} it, or if a
      *     part of a node cannot be closed

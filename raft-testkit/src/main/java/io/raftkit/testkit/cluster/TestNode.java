@@ -25,8 +25,6 @@ final class TestNode<S> {
     /** The first failure of an earlier run that the test has not taken. */
     private volatile @Nullable Throwable earlierFailure;
 
-    private volatile boolean isFailureExpected;
-
     TestNode(NodeId id, List<Endpoint> members, NodeRecipe<S> recipe, Set<NodeId> isolated) {
         this.id = id;
         this.members = members;
@@ -112,12 +110,10 @@ final class TestNode<S> {
         return Optional.ofNullable(earlierFailure).or(() -> present);
     }
 
-    /** From now until {@link #takeFailure} returns one, a failure does not end a wait. */
-    synchronized void expectFailure() {
+    synchronized void requireRunningOrFailed() {
         if (running().isEmpty() && failure().isEmpty()) {
             throw new IllegalStateException(id + " does not run, so it cannot fail: restart it first");
         }
-        isFailureExpected = true;
     }
 
     /** The failure, which then counts as expected. Closes the node if it is its present run that has failed. */
@@ -128,14 +124,13 @@ final class TestNode<S> {
                 end();
             }
             earlierFailure = null;
-            isFailureExpected = false;
         }
         return failure;
     }
 
     void requireNoFailure() {
         Optional<AssertionError> error = unexpectedFailure();
-        if (error.isPresent() && !isFailureExpected) {
+        if (error.isPresent()) {
             throw error.get();
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.Leaders;
 import io.raftkit.memory.MemoryLogStore;
@@ -14,8 +15,11 @@ import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -133,6 +137,30 @@ class TestClusterErrorsIT {
             assertThat(cluster.awaitFailure(N1)).hasRootCauseMessage("out of luck");
             assertThat(open).hasValue(0);
             assertThat(cluster.restart(N1).failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void severalNodesMayBeExpectedToFail() {
+        Set<NodeId> doomed = ConcurrentHashMap.newKeySet();
+        PerNode<Echo> machines = id -> new Echo() {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                if (doomed.contains(id)) {
+                    throw new IllegalStateException("out of luck");
+                }
+                return command;
+            }
+        };
+        try (TestCluster<Echo> cluster = TestCluster.builder(5, machines).start()) {
+            List<RaftNode> two = cluster.followers().subList(0, 2);
+            two.forEach(node -> doomed.add(node.id()));
+            Leaders.ask(cluster::leader, leader -> leader.propose(Bytes.utf8("a")));
+            while (two.stream().anyMatch(node -> node.failure().isEmpty())) {
+                LockSupport.parkNanos(1_000_000); // a wait of the cluster would end at the first failure
+            }
+
+            two.forEach(node -> assertThat(cluster.awaitFailure(node.id())).hasRootCauseMessage("out of luck"));
         }
     }
 

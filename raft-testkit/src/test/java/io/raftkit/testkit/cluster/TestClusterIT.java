@@ -149,6 +149,7 @@ class TestClusterIT {
             cluster.awaitApplied();
 
             assertThat(cluster.stateMachine(cluster.leader().id()).count()).isEqualTo(count);
+            assertThat(cluster.followers()).extracting(RaftNode::id).hasSize(1).doesNotContain(removed);
         }
     }
 
