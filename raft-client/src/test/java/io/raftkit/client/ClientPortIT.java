@@ -40,6 +40,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -141,6 +142,7 @@ class ClientPortIT {
     }
 
     @Test
+    @Tag("full")
     void aClientNeverTakesOneServerForAnother() {
         String address = cluster.server("n2").address();
         assertRefused(BRIEF.token(READ), List.of(Endpoint.parse("n1=" + address)), "this is n2, not n1");
@@ -177,6 +179,7 @@ class ClientPortIT {
     }
 
     @Test
+    @Tag("full")
     void foreignBytesCostOnlyTheirConnection() throws Exception {
         cluster.leader();
         SplittableRandom random = new SplittableRandom(1);
@@ -237,6 +240,7 @@ class ClientPortIT {
     }
 
     @Test
+    @Tag("full")
     void withTlsOnlyClientsOfTheAuthorityAreServed() throws Exception {
         X509Bundle authority = authority("ours");
         X509Bundle other = authority("another");

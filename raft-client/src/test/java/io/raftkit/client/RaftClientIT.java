@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -116,6 +117,7 @@ class RaftClientIT {
     }
 
     @Test
+    @Tag("full")
     void eventsAreFollowedElsewhereWhenTheirServerHasLostTheOthers() {
         try (RaftClient other = RaftClient.connect(ClientOptions.DEFAULTS, List.of(cluster.server("n2")))) {
             Session session = get(Session.open(other));
@@ -140,6 +142,7 @@ class RaftClientIT {
     }
 
     @Test
+    @Tag("full")
     void aClientWaitsForServersAndSaysWhichItTried() {
         get(Session.open(client)); // the first one of a cluster needs all members
         cluster.stop("n1");

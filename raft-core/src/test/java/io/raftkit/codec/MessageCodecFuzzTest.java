@@ -15,9 +15,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Arbitrary bytes decode to a message or fail with {@link MalformedMessageException}, never with another exception. */
+@Tag("full")
 class MessageCodecFuzzTest {
     private static final int ROUNDS = 100_000;
     private static final long SEED = 20_260_101;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.testkit.simulation.Simulation;
 import io.raftkit.testkit.simulation.SimulationReport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulated clusters with {@link FileLog}, whose nodes and disks crash. */
+@Tag("full")
 class FileLogSimulationTest {
     private static final int SEEDS = 5;
 

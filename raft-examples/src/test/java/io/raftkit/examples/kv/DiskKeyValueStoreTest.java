@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.mapdb.Serializer;
 
+@Tag("full")
 class DiskKeyValueStoreTest extends DurableStateMachineContract {
     @Override
     protected DurableStateMachine open(Path directory) {

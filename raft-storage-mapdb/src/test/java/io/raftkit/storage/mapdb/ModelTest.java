@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>After a power failure the log must be in the state after the last acknowledged write, or after a later one.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class ModelTest {
     private static final int SEEDS = 300;
     private static final int STEPS = 100;

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import picocli.CommandLine;
 
 /** The commands with {@code --client}, for a program that is not the example server. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("full")
 class ClientAccessIT {
     private static final String TOKEN = "the token of an administrator";
     private static final List<String> IDS = List.of("n1", "n2", "n3");

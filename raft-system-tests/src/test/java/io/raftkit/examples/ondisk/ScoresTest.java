@@ -5,7 +5,9 @@ import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.testkit.contract.DurableStateMachineContract;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 public class ScoresTest extends DurableStateMachineContract {
     @Override
     protected DurableStateMachine open(Path directory) {

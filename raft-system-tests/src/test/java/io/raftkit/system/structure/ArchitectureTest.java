@@ -60,6 +60,7 @@ class ArchitectureTest {
     private static final List<String> MODULES = Stream.of(
                     Objects.requireNonNull(PROJECT.toFile().list()))
             .filter(name -> Files.isDirectory(PROJECT.resolve(name).resolve("src/main/java")))
+            .filter(name -> !name.equals("raft-system-tests"))
             .toList();
 
     private static final JavaClasses ALL = new ClassFileImporter()

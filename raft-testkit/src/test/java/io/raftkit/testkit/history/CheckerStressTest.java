@@ -12,11 +12,13 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random histories: the checker says what trying every order says, and never gives up on what is easy. */
+@Tag("full")
 class CheckerStressTest {
     private static final int CASES = 1_000;
     private static final int LARGE = 40;

@@ -24,9 +24,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the answers of a state machine against a model, and finds errors in broken state machines. */
+@Tag("full")
 class ClientHistoryTest {
     private static final int SEEDS = 6;
     private static final int MAX_SEEDS = 50;

@@ -14,9 +14,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All faults pass through the schedule, and each can be left out. */
+@Tag("full")
 class FaultScheduleTest {
     private static final int SEEDS = 8;
 

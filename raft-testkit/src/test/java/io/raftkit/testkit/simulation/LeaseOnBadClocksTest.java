@@ -12,12 +12,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Leases are safe while machines are suspended, and while the clock drift stays within the configured limit. Beyond the
  * limit the simulation finds stale reads, which shows that it would notice a wrong lease.
  */
+@Tag("full")
 class LeaseOnBadClocksTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(200);
 

@@ -23,6 +23,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
  * effect. {@code -Draftkit.seed} selects other frames.
  */
 @Timeout(1800)
+@Tag("full")
 class FuzzIT extends TwoServers {
     private static final int CLIENTS = 10;
     private static final int MESSAGES = 900;

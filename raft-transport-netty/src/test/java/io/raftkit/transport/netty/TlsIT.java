@@ -35,12 +35,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS on sockets: which clients are accepted, and what happens to open connections when certificates are renewed. */
 @Timeout(1800)
+@Tag("full")
 class TlsIT {
     private static final TestCertificates AUTHORITY = new TestCertificates("the cluster's");
 
