@@ -358,6 +358,10 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <excludes>
+            <exclude>**/*$*</exclude>
+            <exclude>**/*IT.java</exclude> <!-- Surefire would take those whose names begin with "Test" -->
+          </excludes>
           <excludedGroups>${test.excluded}</excludedGroups>
           <properties>
             <configurationParameters>${test.limits}

@@ -1,6 +1,8 @@
 package io.raftkit.coordination;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -8,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Locks keep their promises, whatever fails. {@code -Draftkit.seeds=N} sets the number of runs, and {@code
  * -Draftkit.from=S} the first one.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class CoordinationSimulationTest {
     static LongStream seeds() {
         long from = Long.getLong("raftkit.from", 0);

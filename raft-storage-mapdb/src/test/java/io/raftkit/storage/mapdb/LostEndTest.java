@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ class LostEndTest {
     }
 
     @Test
+    @Tag("full")
     void zerosInBothBatchesAreDamageIfOneEndOfTheSecondIsIntact() {
         for (int from = start; from < middle; from += 7) {
             for (int to = middle + 1; to <= end - Stamp.BYTES; to += 61) {

@@ -4,6 +4,7 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.testkit.simulation.Simulation;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
  * Simulates clusters on this store, with small segments, on disks that crash with their nodes. To run other seeds:
  * {@code -Draftkit.from=1000 -Draftkit.seeds=100}.
  */
+@Tag("full")
 class MapDbSimulationTest {
     /** Opens a log with small segments. */
     static LogStore open(Path directory) {

@@ -49,11 +49,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The layers of the design, the boundaries of the API and of the modules, and dependencies that are forbidden. */
+@Tag("full")
 class ArchitectureTest {
     private static final Path PROJECT = Path.of("").toAbsolutePath().resolve("..");
 

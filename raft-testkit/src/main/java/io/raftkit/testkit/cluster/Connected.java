@@ -34,7 +34,7 @@ final class Connected {
         return 2 * statuses.stream().filter(each -> voters.contains(each.id())).count() > voters.size();
     }
 
-    /** The leader that all its members follow, except those with an empty log, which follow nobody. */
+    /** The leader that all its members follow, except those with an empty log, which have no leader. */
     Optional<NodeStatus> leader() {
         return statuses.stream()
                 .filter(status ->

@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
 /** A store that opens a file as soon as it is made, which may fail, is as good as one that waits for recover. */
+@Tag("full")
 class EagerStoreContractTest extends DurableLogStoreContract {
     @Override
     protected LogStore open(Path directory) {

@@ -9,11 +9,13 @@ import io.raftkit.transport.netty.tls.TestCertificates;
 import java.nio.file.Path;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The transport contract with TLS. */
 @Timeout(1800)
+@Tag("full")
 class NettyTlsContractIT extends TransportContract {
     private static final int MIB = 1 << 20;
     private static final TestCertificates AUTHORITY = new TestCertificates("the cluster's");
