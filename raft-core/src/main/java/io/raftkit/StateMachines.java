@@ -125,7 +125,8 @@ public final class StateMachines implements StateMachine {
                 context.timestamp(),
                 context.session(),
                 context.applicationVersion(),
-                event -> context.publish(address.on(event)));
+                event -> context.publish(address.on(event)),
+                context.features());
     }
 
     @Override

@@ -341,9 +341,10 @@ final class Membership {
         if (inUse.features() >= feature) {
             return true;
         }
-        boolean isUnderstood = followers.understoodByAll().features() >= feature;
+        Levels understood = followers.understoodByAll();
+        boolean isUnderstood = understood.features() >= feature;
         if (isUnderstood && isFree()) {
-            append(server.configuration().with(new Levels(feature, inUse.application())));
+            append(server.configuration().with(new Levels(understood.features(), inUse.application())));
         }
         return isUnderstood && server.configuration().levels().features() >= feature;
     }
@@ -354,7 +355,7 @@ final class Membership {
         boolean isHigher =
                 understood.application() > server.configuration().levels().application();
         if (isHigher && understood.features() >= Levels.SESSIONS && isFree()) {
-            append(server.configuration().with(new Levels(Levels.SESSIONS, understood.application())));
+            append(server.configuration().with(understood.highest(server.configuration().levels())));
         }
     }
 

@@ -5,15 +5,21 @@ package io.raftkit.model;
  * all servers change it at the same entry. Neither number ever decreases: entries and snapshots written since then need
  * it.
  *
- * @param features 0 for the entries of the first release, {@link #SESSIONS} with those of sessions
+ * @param features 0, {@link #SESSIONS} or {@link #REVISED_RULES}; each level includes those below it
  * @param application the lowest version that the applications on all members have declared
  */
 public record Levels(int features, int application) {
     /** Sessions: the log has entries of the type {@link EntryType#SESSION}, and snapshots begin with the sessions. */
     public static final int SESSIONS = 1;
 
+    /**
+     * Entries are applied by revised rules, for instance those for typed commands and for state machines that share a
+     * log. Entries from before this level keep the effect that they had.
+     */
+    public static final int REVISED_RULES = 2;
+
     /** The features that this version of RaftKit has. */
-    public static final int NEWEST = SESSIONS;
+    public static final int NEWEST = REVISED_RULES;
 
     /** The levels of a new cluster, and of servers that do not know levels. */
     public static final Levels NONE = new Levels(0, 0);

@@ -1,6 +1,7 @@
 package io.raftkit.spi;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -54,9 +55,23 @@ public interface StateMachine {
      * @param applicationVersion the lowest version that all members have declared by {@code
      *     RaftNodeBuilder.applicationVersion}, when the command was proposed; 0 if one has not. It never decreases
      * @param publisher takes the events of {@link #publish}
+     * @param features the cluster's {@linkplain Levels#features feature level} when the command was proposed. It never
+     *     decreases. RaftKit's own layers choose their rules by it, so a wrapper must pass it on
      */
     record ApplyContext(
-            long index, long term, long timestamp, long session, int applicationVersion, Consumer<Bytes> publisher) {
+            long index,
+            long term,
+            long timestamp,
+            long session,
+            int applicationVersion,
+            Consumer<Bytes> publisher,
+            int features) {
+        /** The context of a command at feature level 0. */
+        public ApplyContext(
+                long index, long term, long timestamp, long session, int applicationVersion, Consumer<Bytes> publisher) {
+            this(index, term, timestamp, session, applicationVersion, publisher, 0);
+        }
+
         /**
          * The context of a command without a session, in a cluster without declared versions. Its events are ignored.
          */

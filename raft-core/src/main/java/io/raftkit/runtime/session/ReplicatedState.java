@@ -65,7 +65,13 @@ public final class ReplicatedState {
 
     private ApplyContext context(LogEntry entry, Levels levels, long session) {
         return new ApplyContext(
-                entry.index(), entry.term(), entry.timestamp(), session, levels.application(), events.publisher());
+                entry.index(),
+                entry.term(),
+                entry.timestamp(),
+                session,
+                levels.application(),
+                events.publisher(),
+                levels.features());
     }
 
     private Bytes apply(ApplyContext context, Bytes command) {
