@@ -87,6 +87,8 @@
     <picocli.version>4.7.7</picocli.version>
     <pitest.junit5.version>1.2.3</pitest.junit5.version>
     <pitest.version>1.30.0</pitest.version>
+    <!-- Generated code runs on its own version of protobuf and on newer ones. See raft-core's profile "oldest-protobuf". -->
+    <protobuf.oldest.version>3.25.8</protobuf.oldest.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>4.2.0</spring-boot.version>
@@ -263,7 +265,7 @@
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protocVersion>${protobuf.oldest.version}</protocVersion>
           </configuration>
           <executions>
             <execution>

@@ -79,6 +79,19 @@
 
   <profiles>
     <profile>
+      <!-- Active only where this module is built: classes compiled against protobuf 4 do not link with 3.25. Other
+           modules and applications get the newest version, which also runs the generated code of their other libraries. -->
+      <id>oldest-protobuf</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/main/protobuf</exists>
+        </file>
+      </activation>
+      <properties>
+        <protobuf.version>${protobuf.oldest.version}</protobuf.version>
+      </properties>
+    </profile>
+    <profile>
       <!-- Do the unit tests of the consensus package notice when its code is wrong? They alone are counted. -->
       <id>mutation</id>
       <build>
