@@ -37,7 +37,7 @@ public final class PrivateFiles {
                 : NONE;
     }
 
-    private static boolean hasPermissions(Path path) {
+    static boolean hasPermissions(Path path) {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 

@@ -1,11 +1,11 @@
 package io.raftkit.snapshot;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftkit.model.Snapshot;
+import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
@@ -116,11 +116,7 @@ public final class SnapshotArchive {
         try {
             copyBytes(from, draft);
             Snapshot snapshot = verify(draft, copied);
-            Files.move(draft, to, ATOMIC_MOVE);
-            Path parent = to.toAbsolutePath().getParent();
-            if (parent != null) {
-                SnapshotFiles.sync(parent);
-            }
+            DurableFiles.rename(draft, to);
             return snapshot;
         } finally {
             Files.deleteIfExists(draft);

@@ -6,8 +6,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.LogId;
 import io.raftkit.spi.DirectoryLock;
-import io.raftkit.spi.PrivateFiles;
-import java.io.File;
+import io.raftkit.spi.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -59,11 +58,10 @@ final class SnapshotFiles {
             make(parent);
         }
         try {
-            PrivateFiles.createDirectories(missing);
+            DurableFiles.createDirectories(missing);
         } catch (IOException e) {
             throw new IOException("cannot keep snapshots in " + directory + ": cannot make " + missing, e);
         }
-        sync(parent);
     }
 
     /** Locks the directory, which must exist. */
@@ -159,17 +157,7 @@ final class SnapshotFiles {
 
     /** Makes renames in the directory durable. */
     void sync() throws IOException {
-        sync(directory);
-    }
-
-    static void sync(Path directory) throws IOException {
-        if (File.separatorChar == '\\') {
-            // Windows cannot open a directory, and does not need this.
-            return;
-        }
-        try (FileChannel channel = FileChannel.open(directory, READ)) {
-            channel.force(true);
-        }
+        DurableFiles.syncDirectory(directory);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.DirectoryLock;
+import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NoSpaceException;
 import java.io.Closeable;
@@ -27,7 +28,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -182,7 +182,7 @@ public final class FileLog implements BlockingLog {
         }
         channel().truncate(end);
         channel().force(false);
-        syncDirectory();
+        DurableFiles.syncDirectory(directory);
         synced = end;
     }
 
@@ -293,21 +293,15 @@ public final class FileLog implements BlockingLog {
             fresh.append(read(index, last, MAX_READ_BYTES));
         }
         fresh.seal();
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        syncDirectory();
+        close(copy); // Windows neither renames nor replaces an open file
         close(channel);
-        channel = fresh.channel;
+        DurableFiles.rename(temporary, file);
+        channel = FileChannel.open(file, READ, WRITE);
         base = fresh.base;
         offsets.clear();
         offsets.addAll(fresh.offsets);
         end = fresh.end;
         synced = fresh.synced;
-    }
-
-    private void syncDirectory() throws IOException {
-        try (FileChannel entries = FileChannel.open(directory, READ)) {
-            entries.force(true);
-        }
     }
 
     @Override

@@ -1,13 +1,14 @@
 package io.raftkit.examples.server;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.spi.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -50,10 +51,9 @@ final class FormerMembers {
     }
 
     private void write() {
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
         try {
-            Files.write(draft, removed.stream().map(NodeId::value).toList());
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.write(
+                    file, Bytes.utf8(removed.stream().map(id -> id + "\n").collect(Collectors.joining())));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot record removed nodes in " + file, e);
         }

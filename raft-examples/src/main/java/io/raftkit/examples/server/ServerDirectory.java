@@ -2,12 +2,12 @@ package io.raftkit.examples.server;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.spi.DirectoryLock;
+import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
@@ -98,7 +98,7 @@ final class ServerDirectory implements AutoCloseable {
         }
         try {
             requireOwner(path, owner);
-            PrivateFiles.createDirectories(path);
+            DurableFiles.createDirectories(path);
             ServerDirectory directory = new ServerDirectory(path, lock(path));
             try {
                 requireOwner(path, owner);
@@ -197,10 +197,11 @@ final class ServerDirectory implements AutoCloseable {
      * so that no server starts here if the move is interrupted.
      */
     Path setAside(String name) throws IOException {
-        Path aside = Files.createDirectories(path.resolve(ASIDE + name));
+        Path aside = path.resolve(ASIDE + name);
+        DurableFiles.createDirectories(aside);
         for (Path file : List.of(path.resolve(OWNER), log(), snapshots(), state(), removed())) {
             if (Files.exists(file)) {
-                Files.move(file, aside.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.rename(file, aside.resolve(file.getFileName()));
             }
         }
         return aside;
@@ -242,6 +243,6 @@ final class ServerDirectory implements AutoCloseable {
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.WRITE,
                 StandardOpenOption.SYNC);
-        Files.move(draft, path.resolve(OWNER), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(draft, path.resolve(OWNER));
     }
 }

@@ -1,17 +1,15 @@
 package io.raftkit.examples.ondisk;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.DurableStateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.function.Function;
 import org.h2.mvstore.MVMap;
@@ -51,10 +49,7 @@ final class MvStoreScores implements DurableStateMachine, AutoCloseable {
             empty.commit();
             empty.sync();
         }
-        Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        DurableFiles.rename(fresh, file);
     }
 
     /** Without both settings, MVStore commits by itself, and saves commands with an older position. */

@@ -7,20 +7,16 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Incarnation;
+import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -49,8 +45,6 @@ public record StoreDirectory(Path path) {
 
     private static final int SEGMENT_DIGITS = 20;
     private static final Pattern SEGMENT = Pattern.compile("[0-9]{" + SEGMENT_DIGITS + "}\\.seg");
-    private static final boolean WINDOWS =
-            System.getProperty("os.name").toLowerCase(Locale.ROOT).startsWith("windows");
 
     public Path lock() {
         return path.resolve("raft.lock");
@@ -84,16 +78,7 @@ public record StoreDirectory(Path path) {
     /** Creates the directory and its parents durably, if they do not exist. */
     public void create() throws IOException {
         check();
-        create(path.toAbsolutePath());
-    }
-
-    private static void create(Path directory) throws IOException {
-        Path parent = directory.getParent();
-        if (parent != null && !Files.exists(directory)) {
-            create(parent);
-            PrivateFiles.createDirectories(directory);
-            sync(parent);
-        }
+        DurableFiles.createDirectories(path);
     }
 
     /** The directory to which a damaged log is moved. */
@@ -145,9 +130,7 @@ public record StoreDirectory(Path path) {
         if (Files.exists(moved)) {
             throw new IOException(moved + " exists already: moving " + file + " would overwrite it");
         }
-        Files.move(file, moved, StandardCopyOption.ATOMIC_MOVE);
-        sync(target);
-        sync();
+        DurableFiles.rename(file, moved);
     }
 
     /** Free space of the file system, in bytes. */
@@ -211,39 +194,17 @@ public record StoreDirectory(Path path) {
 
     /** Renames a file, and syncs the directory. The content of the file must be durable. */
     public void publish(Path temporary, Path target) throws IOException {
-        try {
-            Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-        } catch (AtomicMoveNotSupportedException e) {
-            throw new IOException("the file system of " + path + " cannot rename a file in one piece", e);
-        }
-        sync(path);
+        DurableFiles.rename(temporary, target);
     }
 
     /** Deletes a file if it exists, and syncs the directory. */
     public void delete(Path file) throws IOException {
-        if (Files.deleteIfExists(file)) {
-            sync(path);
-        }
+        DurableFiles.delete(file);
     }
 
     /** Makes new, renamed and deleted files durable. */
     public void sync() throws IOException {
-        sync(path);
-    }
-
-    private static void sync(Path directory) throws IOException {
-        // Windows cannot open a directory, and its file system journals names.
-        if (WINDOWS) {
-            return;
-        }
-        boolean interrupted = Thread.interrupted();
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        DurableFiles.syncDirectory(path);
     }
 
     @Override

@@ -221,7 +221,8 @@ public final class FrozenPages implements PageSource, Closeable {
             copied = null;
         }
         if (temporary != null) {
-            try (temporary) {
+            try {
+                temporary.close();
                 Files.delete(temporary.path);
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot delete " + temporary.path, e);

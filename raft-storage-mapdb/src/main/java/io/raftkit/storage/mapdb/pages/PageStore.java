@@ -2,13 +2,13 @@ package io.raftkit.storage.mapdb.pages;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.spi.DirectoryLock;
+import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.PrivateFiles;
 import java.io.Closeable;
 import java.io.DataInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -85,13 +85,7 @@ public final class PageStore implements PageSource, Closeable {
     private static void deleteFiles(Path directory) throws IOException {
         PageFile.delete(directory);
         Files.deleteIfExists(directory.resolve(JOURNAL));
-        sync(directory);
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFiles.syncDirectory(directory);
     }
 
     /**
@@ -103,7 +97,7 @@ public final class PageStore implements PageSource, Closeable {
      * @throws StorageException if the directory is in use, or the checksums or a needed journal are damaged
      */
     public static PageStore open(Path directory, long cacheBytes, long commitBytes) throws IOException {
-        PrivateFiles.createDirectories(directory);
+        DurableFiles.createDirectories(directory);
         DirectoryLock lock = DirectoryLock.take(directory.resolve("state.lock"));
         PageStore store = null;
         try {
@@ -122,7 +116,7 @@ public final class PageStore implements PageSource, Closeable {
 
     private void recover() throws IOException {
         FrozenPages.deleteRemains(directory);
-        sync(directory);
+        DurableFiles.syncDirectory(directory);
         Journal last = Journal.read(journal);
         if (last == null && file.isHalfReplaced()) { // so the journal was complete, and is not a torn write
             throw journal.damaged("the last commit", 0, Math.max(1, journal.size()));
@@ -148,13 +142,13 @@ public final class PageStore implements PageSource, Closeable {
         try {
             PrivateFiles.open(directory.resolve(INCOMPLETE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                     .close();
-            sync(directory);
+            DurableFiles.syncDirectory(directory);
             isIncomplete = true;
             closeFiles();
             deleteFiles(directory);
             file = new PageFile(directory);
             journal = new DataFile(directory.resolve(JOURNAL));
-            sync(directory);
+            DurableFiles.syncDirectory(directory);
         } catch (IOException e) {
             throw fail(new StorageException("the state in " + directory + " cannot be replaced: " + e.getMessage(), e));
         }
@@ -377,7 +371,7 @@ public final class PageStore implements PageSource, Closeable {
             replace(pages);
             if (isIncomplete) {
                 Files.delete(directory.resolve(INCOMPLETE));
-                sync(directory);
+                DurableFiles.syncDirectory(directory);
                 isIncomplete = false;
             }
         } catch (IOException e) {
