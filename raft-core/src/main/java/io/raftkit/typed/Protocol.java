@@ -5,8 +5,6 @@ import io.raftkit.Session;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -34,55 +32,14 @@ import java.util.concurrent.CompletableFuture;
  * @param results the codec of the results of both
  */
 public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
-    private static final byte REFUSED = 0;
-    private static final byte DONE = 1;
-
     /** The state machine for a node. */
     public StateMachine stateMachine(TypedStateMachine<C, Q, R> machine) {
-        return new StateMachine() {
-            @Override
-            public Bytes apply(ApplyContext context, Bytes command) {
-                C value;
-                try {
-                    value = commands.decode(command);
-                } catch (IllegalArgumentException e) {
-                    return answer(REFUSED, Bytes.utf8("the command cannot be read: " + e.getMessage()));
-                }
-                return answer(DONE, results.encode(machine.apply(context, value)));
-            }
-
-            @Override
-            public Bytes query(Bytes query) {
-                return answer(DONE, results.encode(machine.query(queries.decode(query))));
-            }
-
-            @Override
-            public Capture capture() {
-                return machine.capture();
-            }
-
-            @Override
-            public void restore(InputStream source) throws IOException {
-                machine.restore(source);
-            }
-
-            @Override
-            public void sessionEnded(ApplyContext context, long session) {
-                machine.sessionEnded(context, session);
-            }
-        };
+        return new ProtocolStateMachine<>(this, machine);
     }
 
     /** A client of the state machine, which sends its commands through a session. See {@link Session#open}. */
     public CompletableFuture<TypedClient<C, Q, R>> connect(RaftAccess access) {
         return Session.open(access).thenApply(session -> new TypedClient<>(this, access, session));
-    }
-
-    private static Bytes answer(byte status, Bytes content) {
-        byte[] encoded = new byte[1 + content.length()];
-        encoded[0] = status;
-        content.copyTo(encoded, 1);
-        return Bytes.wrap(encoded);
     }
 
     /**
@@ -92,10 +49,6 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
      * @throws InvalidRequestException if it could not
      */
     public R result(Bytes answer) {
-        Bytes content = answer.slice(1);
-        if (answer.at(0) != DONE) {
-            throw new InvalidRequestException(content.toUtf8());
-        }
-        return results.decode(content);
+        return results.decode(Answers.result(answer));
     }
 }

@@ -1,0 +1,36 @@
+package io.raftkit.typed;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.Bytes;
+
+/** The answers of a typed state machine as bytes: a status, then the result or the reason for a refusal. */
+final class Answers {
+    private static final byte REFUSED = 0;
+    private static final byte DONE = 1;
+
+    private Answers() {}
+
+    static Bytes done(Bytes result) {
+        return answer(DONE, result);
+    }
+
+    static Bytes refused(String reason) {
+        return answer(REFUSED, Bytes.utf8(reason));
+    }
+
+    private static Bytes answer(byte status, Bytes content) {
+        byte[] encoded = new byte[1 + content.length()];
+        encoded[0] = status;
+        content.copyTo(encoded, 1);
+        return Bytes.wrap(encoded);
+    }
+
+    /** The encoded result in an answer; throws an exception if there is none. */
+    static Bytes result(Bytes answer) {
+        Bytes content = answer.slice(1);
+        if (answer.at(0) != DONE) {
+            throw new InvalidRequestException(content.toUtf8());
+        }
+        return content;
+    }
+}
