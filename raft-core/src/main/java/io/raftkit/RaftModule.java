@@ -3,25 +3,31 @@ package io.raftkit;
 import dagger.BindsOptionalOf;
 import dagger.Module;
 import dagger.Provides;
+import io.raftkit.model.NodeId;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
+import jakarta.inject.Named;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 
 /**
  * A Dagger module that provides a {@link RaftNode} to your application.
  *
- * <p>Add it to your component, together with a module for each port, and one that provides {@link NodeOptions} and your
- * {@link StateMachine}. If a port is missing, the component does not compile. {@link NodeListener} and {@link
- * SnapshotPolicy} are optional bindings.
+ * <p>Add it to your component, together with a module for the log and one for the transport, and bind {@link
+ * NodeOptions} and your {@link StateMachine}. If one of these is missing, the component does not compile. {@link
+ * SnapshotStore}, {@link NodeListener} and {@link SnapshotPolicy} are optional bindings. {@link NodeOptions#with} makes
+ * all other settings.
  */
 @Module
 public abstract class RaftModule {
     RaftModule() {}
+
+    @BindsOptionalOf
+    abstract SnapshotStore snapshots();
 
     @BindsOptionalOf
     abstract NodeListener listener();
@@ -29,13 +35,20 @@ public abstract class RaftModule {
     @BindsOptionalOf
     abstract SnapshotPolicy snapshotPolicy();
 
+    /** For the modules of adapters. It has a name, so that the application can bind a {@link NodeId} of its own. */
+    @Provides
+    @Named("io.raftkit.self")
+    static NodeId self(NodeOptions options) {
+        return options.id();
+    }
+
     @Provides
     @Singleton
-    static RaftNode node(
+    static RaftNode build(
             NodeOptions options,
             StateMachine stateMachine,
             LogStore log,
-            SnapshotStore snapshots,
+            Optional<SnapshotStore> snapshots,
             Transport transport,
             Optional<NodeListener> listener,
             Optional<SnapshotPolicy> snapshotPolicy) {
@@ -45,10 +58,29 @@ public abstract class RaftModule {
                 .config(options.config())
                 .stateMachine(stateMachine)
                 .log(log)
-                .snapshots(snapshots)
                 .transport(transport);
+        snapshots.ifPresent(builder::snapshots);
         listener.ifPresent(builder::listener);
         snapshotPolicy.ifPresent(builder::snapshotPolicy);
+        options.settings().accept(builder);
         return builder.build();
+    }
+
+    /**
+     * Components that were compiled with an earlier version call the factory that Dagger generates for this method, so
+     * its name and parameters must not change. No new component uses it.
+     */
+    @Provides
+    @Singleton
+    @Named("io.raftkit.earlier")
+    static RaftNode node(
+            NodeOptions options,
+            StateMachine stateMachine,
+            LogStore log,
+            SnapshotStore snapshots,
+            Transport transport,
+            Optional<NodeListener> listener,
+            Optional<SnapshotPolicy> snapshotPolicy) {
+        return build(options, stateMachine, log, Optional.of(snapshots), transport, listener, snapshotPolicy);
     }
 }

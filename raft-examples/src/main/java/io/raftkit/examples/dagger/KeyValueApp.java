@@ -25,15 +25,15 @@ import java.nio.file.Path;
  * }
  * }</pre>
  *
- * <p>Without one of the modules this does not compile, and Dagger names the port that is missing.
+ * <p>Without a log, a transport or a state machine this does not compile, and Dagger names the missing type.
  */
 @Singleton
 @Component(
         modules = {
             RaftModule.class,
-            MapDbStorageModule.class,
-            FileSnapshotModule.class,
-            NettyTransportModule.class,
+            MapDbStorageModule.class, // or MemoryLogModule
+            FileSnapshotModule.class, // or MemorySnapshotModule, or none
+            NettyTransportModule.class, // or MemoryTransportModule
             KeyValueModule.class
         })
 public interface KeyValueApp {
