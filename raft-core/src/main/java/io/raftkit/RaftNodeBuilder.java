@@ -1,5 +1,7 @@
 package io.raftkit;
 
+import io.raftkit.memory.MemoryLogStore;
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
@@ -30,7 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link RaftNode}. Required: id, members, state machine, log, snapshots and transport.
+ * Builds a {@link RaftNode}. Required: id, members, state machine, log and transport.
  *
  * <p>The node owns the stores, the transport and the event loops: it closes them when it is closed.
  */
@@ -105,7 +107,11 @@ public final class RaftNodeBuilder {
         return this;
     }
 
-    /** The store for snapshots. */
+    /**
+     * The store for snapshots; default one in memory. If the log is durable, the state is on the heap and this store is
+     * not {@linkplain SnapshotStore#isDurable durable}, the node keeps its whole log and installs no snapshot of
+     * another node.
+     */
     public RaftNodeBuilder snapshots(SnapshotStore value) {
         snapshots = value;
         return this;
@@ -143,7 +149,7 @@ public final class RaftNodeBuilder {
 
     /**
      * When to take snapshots; default {@link SnapshotPolicy#of} the settings, or only on request if the state machine
-     * is a {@link DurableStateMachine}.
+     * is a {@link DurableStateMachine}, or the node has a durable log and no {@linkplain #snapshots snapshot store}.
      */
     public RaftNodeBuilder snapshotPolicy(SnapshotPolicy value) {
         snapshotPolicy = value;
@@ -225,11 +231,12 @@ public final class RaftNodeBuilder {
         if (isNonBlocking && application.isOnDisk()) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");
         }
+        LogStore logStore = required(log, "log");
         NodePorts ports = new NodePorts(
                 application,
-                required(log, "log"),
-                required(snapshots, "snapshots"),
-                snapshotPolicy == null ? defaultPolicy(application) : snapshotPolicy,
+                logStore,
+                snapshots == null ? snapshotsInMemory(logStore) : snapshots,
+                snapshotPolicy == null ? defaultPolicy(application, logStore) : snapshotPolicy,
                 required(transport, "transport"),
                 loops == null ? new ThreadEventLoops() : loops,
                 listener,
@@ -237,8 +244,14 @@ public final class RaftNodeBuilder {
         return new RaftNode(new NodeRuntime(settings, ports));
     }
 
-    private SnapshotPolicy defaultPolicy(ApplicationState application) {
-        return application.isOnDisk() ? since -> false : SnapshotPolicy.of(config);
+    private static SnapshotStore snapshotsInMemory(LogStore log) {
+        return log instanceof MemoryLogStore memory ? memory.snapshots() : new MemorySnapshotStore();
+    }
+
+    /** A snapshot is of no use if it neither lets the node compact its log nor shortens the next start. */
+    private SnapshotPolicy defaultPolicy(ApplicationState application, LogStore logStore) {
+        boolean isUseless = application.isOnDisk() || (snapshots == null && logStore.isDurable());
+        return isUseless ? since -> false : SnapshotPolicy.of(config);
     }
 
     private static <T> T required(@Nullable T value, String name) {

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemoryLogStore implements LogStore {
     private final Incarnation incarnation;
+    private final MemorySnapshotStore snapshots = new MemorySnapshotStore();
 
     /** The entry with index {@code i} is at {@code i - base.index() - 1}. */
     private final List<LogEntry> entries = new ArrayList<>();
@@ -53,6 +54,19 @@ public final class MemoryLogStore implements LogStore {
     /** Creates an empty log with a given incarnation, for reproducible simulations. */
     public static MemoryLogStore of(Incarnation incarnation) {
         return new MemoryLogStore(incarnation);
+    }
+
+    /**
+     * The snapshots of a node that has this log and is given no snapshot store. They last as long as the log, so that
+     * the node can restart on it after a compaction.
+     */
+    public MemorySnapshotStore snapshots() {
+        return snapshots;
+    }
+
+    @Override
+    public boolean isDurable() {
+        return false;
     }
 
     @Override

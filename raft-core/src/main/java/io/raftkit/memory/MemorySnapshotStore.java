@@ -21,9 +21,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>You can restart a server on the same instance: {@link #close} discards a snapshot that is being written, and keeps
  * those that are committed or partly received.
+ *
+ * <p>The store is not {@linkplain #isDurable durable}: a node with a durable log drops no entries behind its snapshots.
  */
 public final class MemorySnapshotStore implements SnapshotStore {
     private static final int MAX_SNAPSHOTS = 2;
+
+    private final boolean isDurable;
 
     /** Oldest first. */
     private final List<Held> committed = new ArrayList<>();
@@ -40,6 +44,28 @@ public final class MemorySnapshotStore implements SnapshotStore {
         LogId lastIncluded() {
             return snapshot.lastIncluded();
         }
+    }
+
+    /** Creates an empty store. */
+    public MemorySnapshotStore() {
+        this(false);
+    }
+
+    private MemorySnapshotStore(boolean isDurable) {
+        this.isDurable = isDurable;
+    }
+
+    /**
+     * Creates an empty store that claims to be durable, for tests that keep it as long as the files of the log. The
+     * node compacts a durable log behind its snapshots, and cannot start without this instance from then on.
+     */
+    public static MemorySnapshotStore treatedAsDurable() {
+        return new MemorySnapshotStore(true);
+    }
+
+    @Override
+    public boolean isDurable() {
+        return isDurable;
     }
 
     @Override

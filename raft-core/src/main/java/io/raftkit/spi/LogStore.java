@@ -20,9 +20,9 @@ import java.util.concurrent.CompletionStage;
  */
 public interface LogStore extends AutoCloseable {
     /**
-     * Opens the store and returns a summary of the log. Called once, before any other method; may block. The whole log
-     * is durable when this returns, even if the previous process was killed before its last sync: the server
-     * acknowledges the entries without writing them again.
+     * Opens the store and returns a summary of the log. Called once, before any other method but {@link #isDurable};
+     * may block. The whole log is durable when this returns, even if the previous process was killed before its last
+     * sync: the server acknowledges the entries without writing them again.
      *
      * @throws io.raftkit.error.StorageException if durable data cannot be read; {@link
      *     io.raftkit.error.DamagedLogException} if the lost entries are known. The store then stays as it is: a server
@@ -61,6 +61,15 @@ public interface LogStore extends AutoCloseable {
      * the store must still know the term of the entry before its first.
      */
     void compact(LogId upTo);
+
+    /**
+     * Whether the log outlasts the process; true by default. The node drops entries of a durable log only behind a
+     * {@linkplain SnapshotStore#isDurable durable snapshot} or a state on disk. The answer never changes, and may be
+     * asked for at any time, also before {@link #recover}. A store that wraps another one returns that store's answer.
+     */
+    default boolean isDurable() {
+        return true;
+    }
 
     /** Makes queued writes durable and releases all resources. */
     @Override

@@ -19,8 +19,9 @@ import java.util.Optional;
  */
 public interface SnapshotStore extends AutoCloseable {
     /**
-     * A node begins to use the store. Called once, before any other method. A store that keeps files must lock its
-     * directory, and refuse one with the snapshots of another node or group: they would replace this node's log.
+     * A node begins to use the store. Called once, before any other method but {@link #isDurable}. A store that keeps
+     * files must lock its directory, and refuse one with the snapshots of another node or group: they would replace
+     * this node's log.
      *
      * <p>By default, does nothing.
      *
@@ -84,6 +85,15 @@ public interface SnapshotStore extends AutoCloseable {
     /** The partly received snapshot that {@link #receive} can resume, if any. */
     default Optional<Snapshot> incomplete() throws IOException {
         return Optional.empty();
+    }
+
+    /**
+     * Whether committed snapshots outlast the process; true by default. If they do not, a node whose {@linkplain
+     * LogStore#isDurable log does} drops no entries behind them. The answer never changes, and may be asked for at any
+     * time, also before {@link #claim}. A store that wraps another one returns that store's answer.
+     */
+    default boolean isDurable() {
+        return true;
     }
 
     /** Releases all resources. Snapshots that are being written are discarded. */

@@ -24,11 +24,11 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer MACHINES = layer("machines..", MODEL, ERROR);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
     static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION);
-    static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME);
+    static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, MEMORY);
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API);
     static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
-    static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC);
     static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, SESSION, API, CODEC, NETTY);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI);

@@ -70,7 +70,10 @@ public final class TestClusterBuilder<S> {
         return this;
     }
 
-    /** Opens the snapshots of a node; default a store in memory, which survives restarts. */
+    /**
+     * Opens the snapshots of a node; default a store in memory, which survives restarts within this cluster and is
+     * therefore {@linkplain MemorySnapshotStore#treatedAsDurable treated as durable}.
+     */
     public TestClusterBuilder<S> snapshots(PerNode<? extends SnapshotStore> value) {
         snapshots = value;
         return this;
@@ -126,7 +129,7 @@ public final class TestClusterBuilder<S> {
                 stateMachines,
                 wrapper,
                 logs == null ? onePerNode(MemoryLogStore::new) : logs,
-                snapshots == null ? onePerNode(MemorySnapshotStore::new) : snapshots,
+                snapshots == null ? onePerNode(MemorySnapshotStore::treatedAsDurable) : snapshots,
                 transports == null ? (PerNode<Transport>) network::transport : transports,
                 configured(config).andThen(settings));
         return new TestCluster<>(members, recipe, waitLimit).startAll();
