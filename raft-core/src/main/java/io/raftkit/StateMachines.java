@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -144,6 +145,11 @@ public final class StateMachines implements StateMachine {
                 part.machine().sessionEnded(contextOf(address, context), session);
             }
         });
+    }
+
+    @Override
+    public List<?> wrappedStateMachines() {
+        return parts.values().stream().map(Part::machine).toList();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.raftkit.model.Levels;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -45,6 +46,14 @@ public interface StateMachine {
     default void sessionEnded(ApplyContext context, long session) {}
 
     /**
+     * The state machines, typed or not, to which this one passes its calls; none by default. A wrapper returns them, so
+     * that a node refuses to start with one that another node uses or has used. May be called on any thread.
+     */
+    default List<?> wrappedStateMachines() {
+        return List.of();
+    }
+
+    /**
      * The position and time of a command.
      *
      * @param index its index in the log
@@ -68,7 +77,12 @@ public interface StateMachine {
             int features) {
         /** The context of a command at feature level 0. */
         public ApplyContext(
-                long index, long term, long timestamp, long session, int applicationVersion, Consumer<Bytes> publisher) {
+                long index,
+                long term,
+                long timestamp,
+                long session,
+                int applicationVersion,
+                Consumer<Bytes> publisher) {
             this(index, term, timestamp, session, applicationVersion, publisher, 0);
         }
 

@@ -4,6 +4,7 @@ import io.raftkit.RaftAccess;
 import io.raftkit.Session;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,9 +33,19 @@ import java.util.concurrent.CompletableFuture;
  * @param results the codec of the results of both
  */
 public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
-    /** The state machine for a node. */
+    /** The state machine for a node. It is a {@link DurableStateMachine} if {@code machine} is durable. */
     public StateMachine stateMachine(TypedStateMachine<C, Q, R> machine) {
-        return new ProtocolStateMachine<>(this, machine);
+        return machine instanceof DurableTypedStateMachine<C, Q, R> durable
+                ? durableStateMachine(durable)
+                : new ProtocolStateMachine<>(this, machine);
+    }
+
+    /**
+     * The same as {@link #stateMachine}, with the type that contracts and simulations of a state on disk ask for. The
+     * result is {@link AutoCloseable}, and closes {@code machine} if that is.
+     */
+    public DurableStateMachine durableStateMachine(DurableTypedStateMachine<C, Q, R> machine) {
+        return new DurableProtocolStateMachine<>(this, machine);
     }
 
     /** A client of the state machine, which sends its commands through a session. See {@link Session#open}. */

@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 
 /** A {@link TypedStateMachine} as the state machine of a node: decodes commands and queries, and encodes results. */
 class ProtocolStateMachine<C, Q, R> implements StateMachine {
@@ -30,6 +31,11 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine {
     public Bytes query(Bytes query) {
         R result = machine.query(protocol.queries().decode(query));
         return Answers.done(protocol.results().encode(result));
+    }
+
+    @Override
+    public List<?> wrappedStateMachines() {
+        return List.of(machine);
     }
 
     @Override

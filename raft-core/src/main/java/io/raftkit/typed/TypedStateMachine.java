@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A {@link StateMachine} whose commands, queries and results are values. The same rules apply.
+ * A {@link StateMachine} whose commands, queries and results are values. The same rules apply. Its state is on the
+ * heap: for a state on disk, implement {@link DurableTypedStateMachine}.
  *
  * @param <C> the commands
  * @param <Q> the queries

@@ -334,6 +334,7 @@ public final class Applier {
         isRestoring = true;
         try (InputStream source = snapshots.open(snapshot)) {
             isHalfRestored = true;
+            application.markUsed();
             reads.suspend();
             committer.restoring();
             state.restore(source, snapshot.metadata());

@@ -3,6 +3,8 @@ package io.raftkit.runtime.state;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -10,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The application's state machine, and whether its state is on the heap or on disk. Only {@link #of} looks at the type
  * of a state machine; the builder, the runtime and recovery ask this class.
  *
- * <p>A wrapper, such as {@code StateMachines} or that of a {@code Protocol}, counts as a state machine of its own: its
- * type decides where the state is, and its identity whether a node has used it.
+ * <p>The type of a wrapper, such as {@code StateMachines} or that of a {@code Protocol}, decides where the state is. It
+ * counts as used if any state machine inside it is.
  */
 public final class ApplicationState {
     private final StateMachine machine;
@@ -19,14 +21,43 @@ public final class ApplicationState {
     /** Commits the state; null if that is on the heap. */
     private final @Nullable DurableStateMachine durable;
 
+    /** The state machine, and all that it wraps at any depth. */
+    private final List<Object> layers = new ArrayList<>();
+
+    /** Whether one of the layers wraps several state machines, of which a snapshot may lack some. */
+    private boolean hasParts;
+
     private ApplicationState(StateMachine machine, @Nullable DurableStateMachine durable) {
         this.machine = machine;
         this.durable = durable;
+        addLayers(machine);
     }
 
-    /** Decides where the state of a state machine is. Calls none of its methods. */
+    /**
+     * Decides where the state of a state machine is. Calls only {@link StateMachine#wrappedStateMachines}.
+     *
+     * @throws IllegalArgumentException if it wraps an object twice, or hides that a state is on disk
+     */
     public static ApplicationState of(StateMachine machine) {
         return new ApplicationState(machine, machine instanceof DurableStateMachine durable ? durable : null);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equal state machines may have different states
+    private void addLayers(Object layer) {
+        if (layers.stream().anyMatch(known -> known == layer)) {
+            throw new IllegalArgumentException("the same object of "
+                    + layer.getClass().getName() + " is used as two state machines: create a new object for each name");
+        }
+        if (durable == null && layer instanceof DurableStateMachine) {
+            throw new IllegalArgumentException(machine.getClass().getName() + " wraps a state machine that keeps its"
+                    + " state on disk, which would never be committed: let it implement DurableStateMachine");
+        }
+        layers.add(layer);
+        if (layer instanceof StateMachine wrapper) {
+            List<?> wrapped = wrapper.wrappedStateMachines();
+            hasParts |= wrapped.size() > 1;
+            wrapped.forEach(this::addLayers);
+        }
     }
 
     /** Applies commands, answers queries, and captures and restores snapshots. */
@@ -53,16 +84,16 @@ public final class ApplicationState {
      * Reserves the state machine for a node that starts, until {@link #release}.
      *
      * @param node the name of the node, for the error
-     * @param hasSnapshot whether the node has a snapshot, which replaces a state on the heap
+     * @param hasSnapshot whether the node has a snapshot, which replaces a single state on the heap
      * @throws IllegalStateException if another node uses the state machine, or it would keep that node's state
      */
     public void claim(String node, boolean hasSnapshot) {
-        boolean keepsItsState = !hasSnapshot || isOnDisk();
-        if (keepsItsState && UsedStateMachines.contains(machine)) {
+        boolean keepsItsState = !hasSnapshot || isOnDisk() || hasParts;
+        if (keepsItsState && layers.stream().anyMatch(UsedStateMachines::contains)) {
             throw new IllegalStateException(node + ": the state machine object holds the state of another node,"
                     + " to which this one would add its own: create a new object for each node");
         }
-        if (!UsedStateMachines.claim(machine)) {
+        if (!UsedStateMachines.claim(layers)) {
             throw new IllegalStateException(node + ": another node that runs in this process has the same state"
                     + " machine object: create a new object for each node");
         }
@@ -70,11 +101,11 @@ public final class ApplicationState {
 
     /** Notes that the state machine holds the state of a node from now on. */
     public void markUsed() {
-        UsedStateMachines.add(machine);
+        layers.forEach(UsedStateMachines::add);
     }
 
     /** Ends a {@link #claim} that succeeded. */
     public void release() {
-        UsedStateMachines.release(machine);
+        layers.forEach(UsedStateMachines::release);
     }
 }

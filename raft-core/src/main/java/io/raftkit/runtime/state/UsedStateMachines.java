@@ -1,9 +1,9 @@
 package io.raftkit.runtime.state;
 
-import io.raftkit.spi.StateMachine;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -16,13 +16,13 @@ final class UsedStateMachines {
     // Static, because the nodes of a process do not know each other.
     private static final Set<Identity> USED = ConcurrentHashMap.newKeySet();
     private static final Set<Identity> CLAIMED = ConcurrentHashMap.newKeySet();
-    private static final ReferenceQueue<StateMachine> COLLECTED = new ReferenceQueue<>();
+    private static final ReferenceQueue<Object> COLLECTED = new ReferenceQueue<>();
 
     /** Compares state machines by identity, and does not keep them alive. */
-    private static final class Identity extends WeakReference<StateMachine> {
+    private static final class Identity extends WeakReference<Object> {
         private final int hash;
 
-        Identity(StateMachine machine) {
+        Identity(Object machine) {
             super(machine, COLLECTED);
             hash = System.identityHashCode(machine);
         }
@@ -34,14 +34,14 @@ final class UsedStateMachines {
 
         @Override
         public boolean equals(@Nullable Object other) {
-            StateMachine machine = get();
+            Object machine = get();
             return this == other || (machine != null && other instanceof Identity that && that.refersTo(machine));
         }
     }
 
     private UsedStateMachines() {}
 
-    static void add(StateMachine machine) {
+    static void add(Object machine) {
         for (Reference<?> gone = COLLECTED.poll(); gone != null; gone = COLLECTED.poll()) {
             USED.remove(gone);
             CLAIMED.remove(gone);
@@ -49,17 +49,23 @@ final class UsedStateMachines {
         USED.add(new Identity(machine));
     }
 
-    /** Reserves a state machine for a node that starts. Returns false if another node has it. */
-    static boolean claim(StateMachine machine) {
-        return CLAIMED.add(new Identity(machine));
+    /** Reserves all of these state machines for a node that starts, or none if another node has one of them. */
+    static boolean claim(List<Object> machines) {
+        for (int i = 0; i < machines.size(); i++) {
+            if (!CLAIMED.add(new Identity(machines.get(i)))) {
+                machines.subList(0, i).forEach(UsedStateMachines::release);
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Releases a {@link #claim}, after which another node may start with the state machine. */
-    static void release(StateMachine machine) {
+    static void release(Object machine) {
         CLAIMED.remove(new Identity(machine));
     }
 
-    static boolean contains(StateMachine machine) {
+    static boolean contains(Object machine) {
         return USED.contains(new Identity(machine));
     }
 }

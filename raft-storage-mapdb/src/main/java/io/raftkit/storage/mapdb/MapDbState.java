@@ -12,6 +12,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.mapdb.Atomic;
@@ -35,8 +36,8 @@ import org.mapdb.volume.VolumeFactory;
  * BTreeMap<String, byte[]> pairs = state.map("pairs", Serializer.STRING, Serializer.BYTE_ARRAY);
  * }</pre>
  *
- * <p>Extend {@link MapDbStateMachine} to use it in a state machine. After {@link #restore} or {@link #clear}, get the
- * collections again.
+ * <p>Extend {@link MapDbStateMachine} or {@link MapDbTypedStateMachine} to use it in a state machine. After {@link
+ * #restore} or {@link #clear}, get the collections again.
  *
  * <p>One thread at a time may change the collections; others may read them meanwhile. Each page has a checksum, which
  * is verified when it is read from the disk.
@@ -55,6 +56,9 @@ public final class MapDbState implements AutoCloseable {
     private final int cachedNodes;
     private DB db;
     private Atomic.Var<byte[]> position;
+
+    /** Whether {@link #commit} was called since the state was opened or replaced. */
+    private volatile boolean isCommitted;
 
     private MapDbState(PageStore pages, long cacheBytes) {
         this.pages = pages;
@@ -154,7 +158,9 @@ public final class MapDbState implements AutoCloseable {
     /** See {@link DurableStateMachine#commit}. */
     public DurableStateMachine.Commit commit(Bytes next) {
         position.set(next.toByteArray());
-        return pages.commit();
+        DurableStateMachine.Commit commit = pages.commit();
+        isCommitted = true;
+        return commit;
     }
 
     /** See {@link DurableStateMachine#isCommitDue}. */
@@ -170,9 +176,11 @@ public final class MapDbState implements AutoCloseable {
     /**
      * Captures all collections as of the last {@link #commit}. The format is that of the pages: only {@link #restore}
      * reads it. To write another format, use {@link #freeze}.
+     *
+     * @throws IllegalStateException if the state has changed, but was never committed since it was opened or restored
      */
     public Capture capture() {
-        FrozenPages frozen = pages.freeze();
+        FrozenPages frozen = lastCommit();
         return new Capture() {
             @Override
             public void writeTo(OutputStream target) throws IOException {
@@ -196,12 +204,29 @@ public final class MapDbState implements AutoCloseable {
         };
     }
 
+    /** A node commits before each capture, unless it takes the state machine for one on the heap. */
+    private FrozenPages lastCommit() {
+        if (!isCommitted && pages.hasChanges()) {
+            throw new IllegalStateException("the MapDbState was never committed, so a snapshot would lack its changes."
+                    + " A node commits only a durable state machine: extend MapDbStateMachine or"
+                    + " MapDbTypedStateMachine, and let any wrapper implement DurableStateMachine");
+        }
+        return pages.freeze();
+    }
+
     /** Replaces all collections by those in a {@link #capture}. */
     public void restore(InputStream source) throws IOException {
-        DataInputStream in = new DataInputStream(source);
+        PushbackInputStream peeked = new PushbackInputStream(source);
+        DataInputStream in = new DataInputStream(peeked);
         if (in.readInt() != MAGIC) {
             throw new IOException("this is not the state of a " + MapDbState.class.getSimpleName());
         }
+        int first = in.readUnsignedByte();
+        if (first == 0xFF) { // the -1 that follows the last page
+            throw new IOException("the snapshot is empty: it was taken of a MapDbState that was never committed."
+                    + " Its data is only in a log that still begins at the first entry");
+        }
+        peeked.unread(first);
         closeCollections();
         pages.restore(in);
         reopen(true);
@@ -221,6 +246,7 @@ public final class MapDbState implements AutoCloseable {
     }
 
     private void reopen(boolean exists) {
+        isCommitted = false;
         db = openForChanges(exists);
         position = db.atomicVar(POSITION, Serializer.BYTE_ARRAY).createOrOpen();
     }
@@ -228,9 +254,11 @@ public final class MapDbState implements AutoCloseable {
     /**
      * The collections as of the last {@link #commit}, while these go on changing. Only reading is allowed. The disk
      * needs room for the pages that change until you close the result.
+     *
+     * @throws IllegalStateException as {@link #capture} does
      */
     public DB freeze() {
-        FrozenPages frozen = pages.freeze();
+        FrozenPages frozen = lastCommit();
         PagedVolume volume = new PagedVolume(frozen) {
             @Override
             public void close() {

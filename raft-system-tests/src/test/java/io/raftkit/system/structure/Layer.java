@@ -31,7 +31,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC);
     static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, SESSION, API, CODEC, NETTY);
-    static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, TYPED);
     static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer COORDINATION = layer("coordination", MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);
     static final Layer STARTER = layer("coordination.spring..", MODEL, SPI, API, NETTY, COORDINATION);

@@ -186,6 +186,11 @@ public final class PageStore implements PageSource, Closeable {
         return file.end() * PAGE_BYTES;
     }
 
+    /** Whether pages have changed since the last commit began. */
+    public synchronized boolean hasChanges() {
+        return !changed.isEmpty();
+    }
+
     /** Whether so much has changed that a commit is due. */
     public synchronized boolean isCommitDue() {
         return changed.size() >= pagesPerCommit;

@@ -1,0 +1,44 @@
+package io.raftkit.typed;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableStateMachine;
+
+/** A {@link DurableTypedStateMachine} as the state machine of a node. */
+// Contracts, the simulator and TestCluster release the files of a state machine by closing it.
+@SuppressWarnings("try") // close() throws whatever that of the application throws
+final class DurableProtocolStateMachine<C, Q, R> extends ProtocolStateMachine<C, Q, R>
+        implements DurableStateMachine, AutoCloseable {
+    private final DurableTypedStateMachine<C, Q, R> durable;
+
+    DurableProtocolStateMachine(Protocol<C, Q, R> protocol, DurableTypedStateMachine<C, Q, R> durable) {
+        super(protocol, durable);
+        this.durable = durable;
+    }
+
+    @Override
+    public Bytes position() {
+        return durable.position();
+    }
+
+    @Override
+    public Commit commit(Bytes position) {
+        return durable.commit(position);
+    }
+
+    @Override
+    public boolean isCommitDue() {
+        return durable.isCommitDue();
+    }
+
+    @Override
+    public long sizeBytes() {
+        return durable.sizeBytes();
+    }
+
+    @Override
+    public void close() throws Exception {
+        if (durable instanceof AutoCloseable closeable) {
+            closeable.close();
+        }
+    }
+}
