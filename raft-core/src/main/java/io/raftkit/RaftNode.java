@@ -85,8 +85,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * by {@link Bytes#copyOf}, not by {@link Bytes#wrap}: if it changes, servers may apply different commands.
      *
      * <p>The future fails with a {@link RaftException}, whose {@link RaftException#retry} says whether it is safe to
-     * propose the command again. After {@code NotLeaderException}, {@code OverloadedException} and {@code
-     * DiskFullException}, it was not appended; after {@code ProposalLostException}, it can never be committed; after
+     * propose the command again. After {@code NotLeaderException}, {@code OverloadedException}, {@code
+     * DiskFullException} and {@code InvalidRequestException}, it was not appended; after {@code ProposalLostException}, it can never be committed; after
      * {@code OutcomeUnknownException}, it may or may not be committed; after {@code ResultTooLongException}, it was
      * applied.
      *

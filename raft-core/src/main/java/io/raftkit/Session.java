@@ -68,7 +68,7 @@ public final class Session implements AutoCloseable {
      * been applied, but will not be later. It fails with {@code OutcomeUnknownException} if the node stops or the
      * session is closed, and with {@code ResultTooLongException} if the result does not fit into a message. A command
      * fails without effect with {@code OverloadedException} if too many of this session are pending, and with {@code
-     * InvalidRequestException} if it is too long for the leader.
+     * InvalidRequestException} if it is too long for the leader, or the state machine refuses it in its check.
      *
      * @throws IllegalArgumentException if the command is longer than {@code maxCommandBytes} less 25 bytes
      */

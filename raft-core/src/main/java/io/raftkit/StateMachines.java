@@ -16,6 +16,7 @@ import java.io.SequenceInputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,6 +98,21 @@ public final class StateMachines implements StateMachine {
     }
 
     @Override
+    public OptionalInt check(Bytes command) {
+        Address address = Address.in(command);
+        if (address == null) {
+            return part(first).machine().check(command);
+        }
+        Part part = parts.get(address);
+        if (part == null) {
+            return OptionalInt.empty(); // apply refuses it
+        }
+        // With the version of the part: a member that does not have it yet could not read the command, and would stop.
+        OptionalInt needed = part.machine().check(address.contentOf(command));
+        return needed.isEmpty() ? needed : OptionalInt.of(Math.max(needed.getAsInt(), part.since()));
+    }
+
+    @Override
     public Bytes apply(ApplyContext context, Bytes command) {
         Address address = Address.in(command);
         if (address == null) {
@@ -120,14 +136,7 @@ public final class StateMachines implements StateMachine {
     }
 
     private static ApplyContext contextOf(Address address, ApplyContext context) {
-        return new ApplyContext(
-                context.index(),
-                context.term(),
-                context.timestamp(),
-                context.session(),
-                context.applicationVersion(),
-                event -> context.publish(address.on(event)),
-                context.features());
+        return context.withPublisher(event -> context.publish(address.on(event)));
     }
 
     @Override

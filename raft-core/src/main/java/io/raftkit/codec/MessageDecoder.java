@@ -160,7 +160,8 @@ final class MessageDecoder {
                         .map(proposal -> new Proposal(
                                 WireValues.requestId(proposal.getId()),
                                 SharedBytes.fromProtobuf(proposal.getCommand()),
-                                proposal.getOfSession()))
+                                proposal.getOfSession(),
+                                proposal.hasCheckedBy() ? proposal.getCheckedBy() : Proposal.UNCHECKED))
                         .toList(),
                 message.getChangesList().stream().map(MessageDecoder::change).toList());
     }

@@ -154,10 +154,14 @@ final class MessageEncoder implements Message.Visitor<MessageBody> {
         ForwardProposalsV1.Builder proposals = ForwardProposalsV1.newBuilder();
         for (Proposal proposal : message.proposals()) {
             commandBytes += proposal.command().length();
-            proposals.addProposals(ProposalV1.newBuilder()
+            ProposalV1.Builder encoded = ProposalV1.newBuilder()
                     .setId(WireValues.requestId(proposal.id()))
                     .setCommand(SharedBytes.toProtobuf(proposal.command()))
-                    .setOfSession(proposal.isOfSession()));
+                    .setOfSession(proposal.isOfSession());
+            if (proposal.checkedBy() != Proposal.UNCHECKED) {
+                encoded.setCheckedBy(proposal.checkedBy());
+            }
+            proposals.addProposals(encoded);
         }
         message.changes().forEach(change -> proposals.addChanges(change(change)));
         // Protobuf adds up sizes in an int and does not detect an overflow.

@@ -134,12 +134,14 @@ final class Leader extends Role {
         List<LogEntry> entries = new ArrayList<>(proposals.size());
         long bytes = uncommitted.total();
         for (Proposal proposal : proposals) {
-            bytes += LogEntry.HEADER_BYTES + proposal.command().length();
+            Bytes payload =
+                    CommandStamp.payload(proposal, server.configuration().levels());
+            bytes += LogEntry.HEADER_BYTES + payload.length();
             if (bytes > server.config.maxUncommittedBytes() && !isFirstOfAll(entries)) {
                 break;
             }
             EntryType type = proposal.isOfSession() ? EntryType.SESSION : EntryType.COMMAND;
-            entries.add(server.nextEntry(type, proposal.command(), entries.size()));
+            entries.add(server.nextEntry(type, payload, entries.size()));
         }
         if (!entries.isEmpty()) {
             List<RequestId> accepted = new ArrayList<>(entries.size());

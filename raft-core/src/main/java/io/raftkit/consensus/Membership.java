@@ -355,7 +355,8 @@ final class Membership {
         boolean isHigher =
                 understood.application() > server.configuration().levels().application();
         if (isHigher && understood.features() >= Levels.SESSIONS && isFree()) {
-            append(server.configuration().with(understood.highest(server.configuration().levels())));
+            append(server.configuration()
+                    .with(understood.highest(server.configuration().levels())));
         }
     }
 

@@ -14,6 +14,7 @@ public abstract sealed class RaftException extends RuntimeException
                 OverloadedException,
                 ProposalLostException,
                 ReadTimeoutException,
+                ResultLostException,
                 ResultTooLongException,
                 SessionExpiredException,
                 StateMachineException,

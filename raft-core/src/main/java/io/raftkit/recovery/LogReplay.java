@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Applies the entries of a log without a node, to make a snapshot of them. */
 public final class LogReplay {
     private final ReplicatedState state;
+    private final int applicationVersion;
     private LogId last = LogId.ZERO;
     private long timestamp;
     private @Nullable Configuration configuration;
@@ -26,6 +27,16 @@ public final class LogReplay {
 
     /** A replay into an empty state machine. */
     public LogReplay(StateMachine machine) {
+        this(machine, 0);
+    }
+
+    /**
+     * A replay into an empty state machine that may be of a later version than the commands in the log.
+     *
+     * @param applicationVersion its {@code RaftNodeBuilder.applicationVersion}
+     */
+    public LogReplay(StateMachine machine, int applicationVersion) {
+        this.applicationVersion = applicationVersion;
         this.state = new ReplicatedState(ApplicationState.of(machine), new EventFeed());
     }
 
@@ -35,7 +46,7 @@ public final class LogReplay {
             configuration = Configuration.decode(entry.payload());
             configurationIndex = entry.index();
         } else if (entry.type() != EntryType.NO_OP) {
-            state.apply(entry, levels());
+            state.apply(entry, levels(), Math.max(applicationVersion, levels().application()));
         }
         last = entry.id();
         timestamp = entry.timestamp();

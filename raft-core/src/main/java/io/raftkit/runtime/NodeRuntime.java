@@ -12,6 +12,7 @@ import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.request.ClientRequests;
+import io.raftkit.runtime.request.CommandCheck;
 import io.raftkit.runtime.request.CommandLimit;
 import io.raftkit.runtime.request.NodeSessionLink;
 import io.raftkit.runtime.session.ReplicatedState;
@@ -58,7 +59,9 @@ public final class NodeRuntime implements AutoCloseable {
         this.early = EarlyParts.create(this.settings, ports.listener(), ports.loops());
         this.commandLimit = new CommandLimit(settings.config().maxCommandBytes(), maxPayloadBytes);
         this.monitor = new NodeMonitor(this.settings, early, () -> node);
-        this.requests = new ClientRequests(this.settings, commandLimit, early, () -> node);
+        CommandCheck check = new CommandCheck(
+                this.settings, commandLimit, ports.application().machine());
+        this.requests = new ClientRequests(this.settings, check, early, () -> node);
         this.sessions = new NodeSessionLink(this.settings, commandLimit, early, requests, monitor::started);
     }
 

@@ -14,8 +14,10 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,12 @@ public final class OutcomeQuery {
      * servers accept only some of the requests, these could otherwise crowd out the rest forever.
      */
     private final AtomicInteger decided = new AtomicInteger();
+
+    /**
+     * The positions of commands that a node has refused. A Skip request replaces each: it returns the result if another
+     * node has accepted the command before, and lets the later commands proceed.
+     */
+    private final Set<Integer> refused = ConcurrentHashMap.newKeySet();
 
     /**
      * Creates a query that begins with {@link #ask}.
@@ -118,11 +126,23 @@ public final class OutcomeQuery {
     private void send() {
         for (int i = decided.get(); i < requests.size() - 1; i++) {
             int upTo = i + 1;
-            var unused = link.applyRequest(requests.get(i), cluster)
-                    .whenComplete((applied, failure) -> earlierAnswered(upTo, applied, failure));
+            var unused = send(i).whenComplete((applied, failure) -> earlierAnswered(upTo, applied, failure));
         }
-        var unused =
-                link.applyRequest(requests.get(requests.size() - 1), cluster).whenComplete(this::answered);
+        var unused = send(requests.size() - 1).whenComplete(this::answered);
+    }
+
+    private CompletableFuture<Applied> send(int position) {
+        Bytes request = requests.get(position);
+        if (refused.contains(position) && SessionRequest.decode(request) instanceof SessionRequest.Apply apply) {
+            request = new SessionRequest.Skip(apply.session(), apply.sequence(), apply.answered()).encode();
+        }
+        CompletableFuture<Applied> sent = link.applyRequest(request, cluster);
+        var unused = sent.whenComplete((applied, failure) -> {
+            if (failure instanceof InvalidRequestException) {
+                refused.add(position);
+            }
+        });
+        return sent;
     }
 
     private void earlierAnswered(int upTo, @Nullable Applied applied, @Nullable Throwable failure) {
@@ -161,7 +181,7 @@ public final class OutcomeQuery {
                         "the command was applied, but its answer is no longer kept", applied.index()));
             case SKIPPED ->
                 answer.completeExceptionally(new InvalidRequestException(
-                        "the command was not applied, and will not be: the leader has refused it"));
+                        "the command was not applied, and will not be: a node has refused it"));
             case EXPIRED ->
                 answer.completeExceptionally(new SessionExpiredException(
                         "the session has expired: the command may have been applied before, but will not be later"));

@@ -6,13 +6,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
  * The application: applies the commands in the log, and answers queries.
  *
  * <p>It must be deterministic: the same commands in the same order give the same state and results on every server. All
- * methods except {@link Capture#writeTo} are called on the node's apply loop, one at a time. An exception from {@link
+ * methods except {@link #check} and {@link Capture#writeTo} are called on the node's apply loop, one at a time. An exception from {@link
  * #apply} stops the node; return errors of the application as results.
  *
  * <p>Each node needs a new, empty object, also when it starts again: the node restores the latest snapshot, and applies
@@ -26,6 +27,22 @@ public interface StateMachine {
      * @return the result for the client that proposed it
      */
     Bytes apply(ApplyContext context, Bytes command);
+
+    /**
+     * Checks a command before it is proposed, on the node that receives it. Any exception refuses the command: it does
+     * not reach the log, and fails with {@code InvalidRequestException}. Otherwise {@link ApplyContext#checked} later
+     * tells every node that the command is valid, so that a node that cannot read it may stop instead of skipping it.
+     *
+     * <p>Called on the threads of clients, concurrently with all other methods: it must not use the state, and must not
+     * block. A state machine that wraps another must pass this call on. By default, nothing is checked.
+     *
+     * @return the application version that the command needs, 0 for any: it is refused until all members have declared
+     *     that version. Empty if the command was not checked
+     * @throws IllegalArgumentException if the command is not valid; the client gets the message
+     */
+    default OptionalInt check(Bytes command) {
+        return OptionalInt.empty();
+    }
 
     /** Answers a query without changing the state. An exception fails that query only. */
     Bytes query(Bytes query);
@@ -54,6 +71,19 @@ public interface StateMachine {
     }
 
     /**
+     * Whether a command has passed {@link #check}. All nodes agree on whether it has, but each compares the version with
+     * its own. So use this only to choose how to read a command, never for its effect.
+     */
+    enum Checked {
+        /** It was not checked, or was appended below feature level 2. It may be any bytes. */
+        NO,
+        /** By the application version that this node declares, or by a later one. */
+        YES,
+        /** By an earlier application version than this node declares. It may have fields that were removed since. */
+        BY_EARLIER_VERSION
+    }
+
+    /**
      * The position and time of a command.
      *
      * @param index its index in the log
@@ -66,6 +96,7 @@ public interface StateMachine {
      * @param publisher takes the events of {@link #publish}
      * @param features the cluster's {@linkplain Levels#features feature level} when the command was proposed. It never
      *     decreases. RaftKit's own layers choose their rules by it, so a wrapper must pass it on
+     * @param checked whether the command has passed {@link StateMachine#check}; a wrapper must pass it on
      */
     record ApplyContext(
             long index,
@@ -74,7 +105,20 @@ public interface StateMachine {
             long session,
             int applicationVersion,
             Consumer<Bytes> publisher,
-            int features) {
+            int features,
+            Checked checked) {
+        /** The context of a command that was not checked. */
+        public ApplyContext(
+                long index,
+                long term,
+                long timestamp,
+                long session,
+                int applicationVersion,
+                Consumer<Bytes> publisher,
+                int features) {
+            this(index, term, timestamp, session, applicationVersion, publisher, features, Checked.NO);
+        }
+
         /** The context of a command at feature level 0. */
         public ApplyContext(
                 long index,
@@ -94,6 +138,11 @@ public interface StateMachine {
         }
 
         private static void ignore(Bytes event) {}
+
+        /** This context with another publisher, for a state machine that wraps another. */
+        public ApplyContext withPublisher(Consumer<Bytes> value) {
+            return new ApplyContext(index, term, timestamp, session, applicationVersion, value, features, checked);
+        }
 
         /**
          * Publishes an event to the clients that follow events ({@code RaftAccess.events}), once the command is

@@ -1,10 +1,17 @@
 package io.raftkit.typed;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.ResultLostException;
 import io.raftkit.model.Bytes;
 
 /** The answers of a typed state machine as bytes: a status, then the result or the reason for a refusal. */
 final class Answers {
+    /**
+     * The command was applied, but its result could not be encoded. It has no status, because clients of earlier
+     * releases take every unknown status for a refusal, which means that nothing has changed.
+     */
+    static final Bytes LOST = Bytes.EMPTY;
+
     private static final byte REFUSED = 0;
     private static final byte DONE = 1;
 
@@ -27,6 +34,11 @@ final class Answers {
 
     /** The encoded result in an answer; throws an exception if there is none. */
     static Bytes result(Bytes answer) {
+        if (answer.isEmpty()) {
+            throw new ResultLostException(
+                    "the command was applied, but its result is lost: it was null, or the codec of"
+                            + " results could not encode it. The log of each node has the reason");
+        }
         Bytes content = answer.slice(1);
         if (answer.at(0) != DONE) {
             throw new InvalidRequestException(content.toUtf8());

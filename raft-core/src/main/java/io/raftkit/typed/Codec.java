@@ -12,7 +12,22 @@ import java.util.function.Function;
  */
 public interface Codec<T> {
     /** Text, as UTF-8. */
-    Codec<String> TEXT = of(Bytes::utf8, Bytes::toUtf8);
+    Codec<String> TEXT = new Codec<>() {
+        @Override
+        public Bytes encode(String value) {
+            return Bytes.utf8(value);
+        }
+
+        @Override
+        public String decode(Bytes encoded) {
+            return encoded.toUtf8();
+        }
+
+        @Override
+        public boolean isThreadSafe() {
+            return true;
+        }
+    };
 
     /** The encoded form of a value. */
     Bytes encode(T value);

@@ -3,6 +3,7 @@ package io.raftkit.typed;
 import io.raftkit.RaftAccess;
 import io.raftkit.Session;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.ResultLostException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
@@ -25,8 +26,9 @@ import java.util.concurrent.CompletableFuture;
  * long balance = client.propose(new Command.Deposit("alice", 5)).get();
  * }</pre>
  *
- * <p>A command that the state machine cannot read changes nothing, and fails with {@link InvalidRequestException}. All
- * nodes must agree on that, so see {@code RaftNodeBuilder.applicationVersion} before you add a command.
+ * <p>The node that receives a command checks it. If it cannot read the command, that changes nothing and fails with
+ * {@link InvalidRequestException}. A checked command counts on all nodes, and a node that cannot read it stops. So mark
+ * new types and fields with {@link Since}.
  *
  * @param commands the codec of commands
  * @param queries the codec of queries
@@ -54,10 +56,10 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     }
 
     /**
-     * The result in an answer of {@link #stateMachine}, which begins with a byte that says whether it could read the
-     * command.
+     * The result in an answer of {@link #stateMachine}, for a client that proposes or queries with bytes.
      *
-     * @throws InvalidRequestException if it could not
+     * @throws InvalidRequestException if the state machine could not read the command, which has changed nothing
+     * @throws ResultLostException if it has applied the command, but could not encode the result
      */
     public R result(Bytes answer) {
         return results.decode(Answers.result(answer));

@@ -5,32 +5,61 @@ import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.OptionalInt;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A {@link TypedStateMachine} as the state machine of a node: decodes commands and queries, and encodes results. */
 class ProtocolStateMachine<C, Q, R> implements StateMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(ProtocolStateMachine.class);
+
     private final Protocol<C, Q, R> protocol;
+    private final CommandReader<C> commands;
     private final TypedStateMachine<C, Q, R> machine;
+    private long lostResults;
 
     ProtocolStateMachine(Protocol<C, Q, R> protocol, TypedStateMachine<C, Q, R> machine) {
         this.protocol = protocol;
+        this.commands = new CommandReader<>(protocol.commands());
         this.machine = machine;
+    }
+
+    @Override
+    public OptionalInt check(Bytes command) {
+        return OptionalInt.of(commands.check(command));
     }
 
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
         C value;
         try {
-            value = protocol.commands().decodeLegacy(command);
+            value = commands.read(context, command);
         } catch (IllegalArgumentException e) {
             return Answers.refused("the command cannot be read: " + e.getMessage());
         }
-        return Answers.done(protocol.results().encode(machine.apply(context, value)));
+        return answer(context, machine.apply(context, value));
+    }
+
+    /** The state has changed by now, so a result that cannot be encoded is neither a refusal nor a reason to stop. */
+    private Bytes answer(ApplyContext context, R result) {
+        try {
+            return Answers.done(protocol.results().encode(result));
+        } catch (RuntimeException | StackOverflowError e) {
+            if (Long.bitCount(++lostResults) == 1) { // the 1st, 2nd, 4th, ..
+                LOG.warn(
+                        "the command in entry {} was applied, but its result cannot be encoded and is lost ({} so far)",
+                        CommandReader.entry(context),
+                        lostResults,
+                        e);
+            }
+            return Answers.LOST;
+        }
     }
 
     @Override
     public Bytes query(Bytes query) {
-        R result = machine.query(protocol.queries().decode(query));
-        return Answers.done(protocol.results().encode(result));
+        Q value = commands.exclusively(() -> protocol.queries().decode(query)); // it may be the same codec
+        return Answers.done(protocol.results().encode(machine.query(value)));
     }
 
     @Override

@@ -84,9 +84,10 @@ class ProtocolTest {
     @Test
     void commandThatCannotBeReadIsRefusedAndTheNodeGoesOn() {
         cluster.pass(Duration.ofSeconds(10));
-        Bytes answer = get(node.propose(Bytes.utf8("{\"type\":\"Rob\"}")));
+        CompletableFuture<Bytes> answer = node.propose(Bytes.utf8("{\"type\":\"Rob\"}"));
 
-        assertThatThrownBy(() -> BANK.result(answer))
+        assertThatThrownBy(() -> get(answer))
+                .cause()
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageStartingWith("the command cannot be read: not a Command");
         assertThat(get(get(BANK.connect(node)).query("alice"))).isZero();

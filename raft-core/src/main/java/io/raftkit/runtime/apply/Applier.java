@@ -259,7 +259,14 @@ public final class Applier {
             application.markUsed();
         }
         try {
-            return state.apply(entry, configuration == null ? Levels.NONE : configuration.levels());
+            return state.apply(
+                    entry,
+                    configuration == null ? Levels.NONE : configuration.levels(),
+                    settings.levels().application());
+        } catch (StateMachineException e) {
+            throw new StateMachineException(
+                    settings + ": the state machine threw an exception at entry " + entry.id() + ": " + e.getMessage(),
+                    e);
         } catch (RuntimeException | Error e) {
             throw new StateMachineException(
                     settings + ": the state machine threw an exception at entry " + entry.id(), e);

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientRequests {
     private final NodeSettings settings;
-    private final CommandLimit commandLimit;
+    private final CommandCheck check;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventLoop clock;
@@ -40,9 +40,9 @@ public final class ClientRequests {
 
     /** Requests go to the result of {@code node}, which is null until the node has started. */
     public ClientRequests(
-            NodeSettings settings, CommandLimit commandLimit, EarlyParts parts, Supplier<@Nullable StartedNode> node) {
+            NodeSettings settings, CommandCheck check, EarlyParts parts, Supplier<@Nullable StartedNode> node) {
         this.settings = settings;
-        this.commandLimit = commandLimit;
+        this.check = check;
         this.lifecycle = parts.lifecycle();
         this.measurements = parts.measurements();
         this.clock = parts.reporter().loop();
@@ -51,19 +51,24 @@ public final class ClientRequests {
 
     /** See {@code RaftNode.propose}. */
     public CompletableFuture<Bytes> propose(Bytes command) {
-        commandLimit.check(command);
-        return submit(Request.COMMAND, started -> started.proposals().propose(command));
+        check.checkLength(command);
+        return submit(
+                Request.COMMAND, started -> started.proposals().propose(command, check.ofCommand(command, started)));
     }
 
     /** See {@code RaftNode.apply}. */
     public CompletableFuture<Applied> apply(Bytes command) {
-        commandLimit.check(command);
-        return submit(Request.COMMAND, started -> started.proposals().apply(command, false));
+        check.checkLength(command);
+        return submit(
+                Request.COMMAND,
+                started -> started.proposals().apply(command, false, check.ofCommand(command, started)));
     }
 
     /** Proposes an encoded request of a session. */
     CompletableFuture<Applied> applyOfSession(Bytes request) {
-        return submit(Request.COMMAND, started -> started.proposals().apply(request, true));
+        return submit(
+                Request.COMMAND,
+                started -> started.proposals().apply(request, true, check.ofRequest(request, started)));
     }
 
     /**

@@ -153,29 +153,29 @@ public final class PendingProposals {
     }
 
     /** Proposes a command of a client. */
-    CompletableFuture<Bytes> propose(Bytes command) {
+    CompletableFuture<Bytes> propose(Bytes command, int checkedBy) {
         Result answer = new Result();
-        inbox.offer(open(command, false, answer));
+        inbox.offer(open(command, false, checkedBy, answer));
         return answer;
     }
 
     /** Proposes a request about sessions, if possible now. */
     public void propose(SessionRequest request) {
         try {
-            inbox.offer(open(request.encode(), true, new Result()));
+            inbox.offer(open(request.encode(), true, Proposal.UNCHECKED, new Result()));
         } catch (RaftException e) {
             LOG.debug("{} cannot propose {} now: {}", settings, request, e.getMessage());
         }
     }
 
     /** Proposes a command of a client, which is also told the index. */
-    CompletableFuture<Applied> apply(Bytes command, boolean isOfSession) {
+    CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex();
-        inbox.offer(open(command, isOfSession, answer));
+        inbox.offer(open(command, isOfSession, checkedBy, answer));
         return answer;
     }
 
-    Proposal open(Bytes command, boolean isOfSession, Answer answer) {
+    Proposal open(Bytes command, boolean isOfSession, int checkedBy, Answer answer) {
         if (availability.isLeaderWithFullDisk()) {
             throw availability.diskFullException();
         }
@@ -184,7 +184,7 @@ public final class PendingProposals {
             Request request = new Request(requests.nextId(), command, now, answer);
             requests.reserve(request.bytes());
             requests.add(request);
-            return new Proposal(request.id(), command, isOfSession);
+            return new Proposal(request.id(), command, isOfSession, checkedBy);
         }
     }
 

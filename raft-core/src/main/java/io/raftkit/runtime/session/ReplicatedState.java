@@ -1,10 +1,12 @@
 package io.raftkit.runtime.session;
 
+import io.raftkit.consensus.CommandStamp;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
+import io.raftkit.model.Proposal;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
@@ -15,6 +17,7 @@ import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateMachine.Checked;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,25 +48,36 @@ public final class ReplicatedState {
      * Applies a command, or a request of a session.
      *
      * @param levels those of the configuration in force at the entry
+     * @param ownVersion the application version of this state machine
      */
-    public Bytes apply(LogEntry entry, Levels levels) {
+    public Bytes apply(LogEntry entry, Levels levels, int ownVersion) {
+        Checked checked = checked(CommandStamp.checkedBy(entry.payload(), levels), ownVersion);
         Bytes result = entry.type() == EntryType.COMMAND
-                ? apply(context(entry, levels, 0), entry.payload())
-                : applyRequest(entry, levels);
+                ? apply(context(entry, levels, 0, checked), CommandStamp.strip(entry.payload(), levels))
+                : applyRequest(entry, levels, checked);
         events.applied(entry.index());
         return result;
     }
 
-    private Bytes applyRequest(LogEntry entry, Levels levels) {
+    private static Checked checked(int checkedBy, int ownVersion) {
+        if (checkedBy == Proposal.UNCHECKED) {
+            return Checked.NO;
+        }
+        return checkedBy < ownVersion ? Checked.BY_EARLIER_VERSION : Checked.YES;
+    }
+
+    private Bytes applyRequest(LogEntry entry, Levels levels, Checked checked) {
         SessionRequest request = SessionRequest.of(entry);
         return sessions.apply(
                 entry.index(),
                 request,
-                command -> apply(context(entry, levels, command.session()), command.command()),
-                session -> machine.sessionEnded(context(entry, levels, session), session));
+                command -> apply(
+                        context(entry, levels, command.session(), checked),
+                        CommandStamp.strip(command.command(), levels)),
+                session -> machine.sessionEnded(context(entry, levels, session, Checked.NO), session));
     }
 
-    private ApplyContext context(LogEntry entry, Levels levels, long session) {
+    private ApplyContext context(LogEntry entry, Levels levels, long session, Checked checked) {
         return new ApplyContext(
                 entry.index(),
                 entry.term(),
@@ -71,7 +85,8 @@ public final class ReplicatedState {
                 session,
                 levels.application(),
                 events.publisher(),
-                levels.features());
+                levels.features(),
+                checked);
     }
 
     private Bytes apply(ApplyContext context, Bytes command) {

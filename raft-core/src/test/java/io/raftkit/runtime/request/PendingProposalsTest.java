@@ -56,7 +56,7 @@ class PendingProposalsTest {
     }
 
     private void acceptedAt(long term, long index, PendingProposals.Answer answer) {
-        Proposal proposal = proposals.open(Bytes.utf8("command"), false, answer);
+        Proposal proposal = proposals.open(Bytes.utf8("command"), false, Proposal.UNCHECKED, answer);
         proposals.accepted(new Effect.Accept(List.of(proposal.id()), new LogId(term, index)));
     }
 
@@ -84,7 +84,9 @@ class PendingProposalsTest {
         for (int i = 0; i < count; i++) {
             PendingProposals.Result answer = new PendingProposals.Result();
             answers.add(answer);
-            requests.add(proposals.open(Bytes.utf8("command"), false, answer).id());
+            requests.add(proposals
+                    .open(Bytes.utf8("command"), false, Proposal.UNCHECKED, answer)
+                    .id());
         }
         proposals.accepted(new Effect.Accept(requests, new LogId(term, index)));
         return answers;
@@ -187,7 +189,7 @@ class PendingProposalsTest {
     @Test
     void leadersAnswerToForwardedProposalCompletesOnTheApplyLoop() {
         PendingProposals.ResultWithIndex answer = new PendingProposals.ResultWithIndex();
-        Proposal proposal = proposals.open(Bytes.utf8("command"), false, answer);
+        Proposal proposal = proposals.open(Bytes.utf8("command"), false, Proposal.UNCHECKED, answer);
         proposals.onResponse(new Message.ProposalResponse(proposal.id(), Message.Outcome.APPLIED, 12, DONE, null));
         assertThat(answer).isNotDone();
         loop.run();

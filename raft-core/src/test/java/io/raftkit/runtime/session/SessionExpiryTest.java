@@ -66,7 +66,7 @@ class SessionExpiryTest {
     @BeforeEach
     void open() {
         LogEntry entry = LogEntry.of(new LogId(1, 1), EntryType.SESSION, 0, new SessionRequest.Open(5_000).encode());
-        state.apply(entry, new Levels(Levels.SESSIONS, 0));
+        state.apply(entry, new Levels(Levels.SESSIONS, 0), 0);
         lead(1);
     }
 
@@ -99,9 +99,9 @@ class SessionExpiryTest {
     @Test
     void silenceMeasuredInAnEarlierTermEndsNoSession() {
         Bytes end = new Expire(1, List.of(new Silent(1, 1))).encode();
-        state.apply(LogEntry.of(new LogId(2, 2), EntryType.SESSION, 0, end), new Levels(Levels.SESSIONS, 0));
+        state.apply(LogEntry.of(new LogId(2, 2), EntryType.SESSION, 0, end), new Levels(Levels.SESSIONS, 0), 0);
         assertThat(state.sessions().size()).isEqualTo(1);
-        state.apply(LogEntry.of(new LogId(1, 3), EntryType.SESSION, 0, end), new Levels(Levels.SESSIONS, 0));
+        state.apply(LogEntry.of(new LogId(1, 3), EntryType.SESSION, 0, end), new Levels(Levels.SESSIONS, 0), 0);
         assertThat(state.sessions().size()).isZero();
     }
 

@@ -132,6 +132,7 @@ class ArchitectureTest {
             Set.of("session.SessionRequest", "transport.netty.wire.*", "transport.netty.tls.PlainText"),
             "raft-testkit",
             Set.of(
+                    "consensus.CommandStamp",
                     "consensus.Effect",
                     "consensus.Input",
                     "consensus.RaftCore",

@@ -1,6 +1,7 @@
 package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,8 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
                 last.timestamp() + random.nextInt(4) * (long) random.nextInt(1000),
                 last.session(),
                 applicationVersion,
-                last.publisher());
+                last.publisher(),
+                Levels.NEWEST);
     }
 
     int length() {

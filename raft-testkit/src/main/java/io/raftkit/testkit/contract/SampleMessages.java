@@ -98,7 +98,7 @@ final class SampleMessages {
     private static List<Message> clients() {
         List<Message> messages = new ArrayList<>(List.of(
                 new Message.ForwardProposals(List.of(
-                        new Proposal(FIRST, Bytes.EMPTY), new Proposal(SECOND, Bytes.utf8("x".repeat(300)), true))),
+                        new Proposal(FIRST, Bytes.EMPTY), new Proposal(SECOND, Bytes.utf8("x".repeat(300)), true, 2))),
                 new Message.ForwardProposals(
                         List.of(),
                         List.of(

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.OptionalInt;
 
 /**
  * Wraps the state machine under test, and reports each applied command to the observers.
@@ -50,6 +51,11 @@ public class ObservedStateMachine implements StateMachine {
         ByteBuffer buffer = ByteBuffer.allocate(Long.BYTES + content.length()).putLong(number);
         content.writeTo(buffer);
         return Bytes.wrap(buffer.array());
+    }
+
+    @Override
+    public OptionalInt check(Bytes command) {
+        return machine.check(content(command));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkit.testkit.simulation.oracle;
 
+import io.raftkit.consensus.CommandStamp;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
@@ -111,6 +112,10 @@ public final class CommittedLog implements Observer {
 
     private void add(LogEntry entry, long hash, long term) {
         Bytes command = expected.next(entry);
+        if (command != null && !configurations.isEmpty()) {
+            command = CommandStamp.strip(
+                    command, configurations.lastEntry().getValue().levels());
+        }
         long commands = commandsUpTo(lastIndex()) + (command == null ? 0 : 1);
         committed.add(new Committed(entry, hash, term, command, commands));
         if (entry.type() == EntryType.CONFIGURATION) {

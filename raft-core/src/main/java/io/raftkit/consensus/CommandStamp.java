@@ -1,0 +1,64 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.model.Proposal;
+import java.nio.ByteBuffer;
+
+/**
+ * Records in the log that a command was checked, and by which version of the application (ADR 0030). From {@link
+ * Levels#REVISED_RULES} on, the leader puts it at the end of the payload:
+ *
+ * <pre>
+ *   command or request of a session   Proposal.checkedBy (4 bytes)   mark (8 bytes)
+ * </pre>
+ *
+ * <p>A command that is not checked has no stamp, unless it ends with the mark itself. So a mark at the end of a payload
+ * is always the leader's, and a client cannot forge one.
+ */
+public final class CommandStamp {
+    /** Bytes that a stamp adds to a command. */
+    public static final int BYTES = Integer.BYTES + Long.BYTES;
+
+    /** Random, so that hardly any command ends with it. */
+    private static final long MARK = 0xC4E7_19B2_8D5A_63F1L;
+
+    private CommandStamp() {}
+
+    /** Whether a command gets a stamp at a level that has them. */
+    public static boolean isNeeded(Bytes command, int checkedBy) {
+        return checkedBy != Proposal.UNCHECKED || endsWithMark(command);
+    }
+
+    /** The payload of the entry for a proposal, at the levels of that entry. */
+    static Bytes payload(Proposal proposal, Levels levels) {
+        Bytes command = proposal.command();
+        if (levels.features() < Levels.REVISED_RULES || !isNeeded(command, proposal.checkedBy())) {
+            return command;
+        }
+        byte[] stamped = new byte[command.length() + BYTES];
+        command.copyTo(stamped, 0);
+        ByteBuffer.wrap(stamped, command.length(), BYTES)
+                .putInt(proposal.checkedBy())
+                .putLong(MARK);
+        return Bytes.wrap(stamped);
+    }
+
+    /** The {@link Proposal#checkedBy} of a command from the log, at the levels of its entry. */
+    public static int checkedBy(Bytes logged, Levels levels) {
+        return isStamped(logged, levels) ? logged.intAt(logged.length() - BYTES) : Proposal.UNCHECKED;
+    }
+
+    /** A command from the log as it was proposed, at the levels of its entry. */
+    public static Bytes strip(Bytes logged, Levels levels) {
+        return isStamped(logged, levels) ? logged.slice(0, logged.length() - BYTES) : logged;
+    }
+
+    private static boolean isStamped(Bytes payload, Levels levels) {
+        return levels.features() >= Levels.REVISED_RULES && payload.length() >= BYTES && endsWithMark(payload);
+    }
+
+    private static boolean endsWithMark(Bytes bytes) {
+        return bytes.length() >= Long.BYTES && bytes.longAt(bytes.length() - Long.BYTES) == MARK;
+    }
+}

@@ -1,0 +1,117 @@
+package io.raftkit.typed;
+
+import io.raftkit.error.StateMachineException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Checked;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the commands of a typed state machine, so that each counts on all nodes or on none (ADR 0030).
+ *
+ * <pre>
+ *   entry                              read by         if that fails
+ *   below feature level 2              decodeLegacy    refused
+ *   not checked                        decode          refused
+ *   checked                            decode          the node stops
+ *   checked by an earlier version      decodeEarlier   the node stops
+ * </pre>
+ */
+final class CommandReader<C> {
+    private static final Logger LOG = LoggerFactory.getLogger(CommandReader.class);
+
+    /** Bounds the search in a chain of causes, which may have a cycle. */
+    private static final int MAX_CAUSES = 32;
+
+    private final Codec<C> codec;
+    private final boolean isThreadSafe;
+    private long skipped;
+
+    CommandReader(Codec<C> codec) {
+        this.codec = codec;
+        this.isThreadSafe = codec.isThreadSafe();
+    }
+
+    /** See {@link Codec#check}. From any thread. */
+    int check(Bytes command) {
+        return exclusively(() -> codec.check(command));
+    }
+
+    /** Runs code that may use the codec, and keeps checks out meanwhile unless the codec is thread-safe. */
+    <T> T exclusively(Supplier<T> use) {
+        if (isThreadSafe) {
+            return use.get();
+        }
+        synchronized (this) {
+            return use.get();
+        }
+    }
+
+    /**
+     * Reads a committed command.
+     *
+     * @throws IllegalArgumentException if the command does not count. Any other exception must stop the node
+     */
+    C read(ApplyContext context, Bytes command) {
+        return context.checked() == Checked.NO ? readUnchecked(context, command) : readChecked(context, command);
+    }
+
+    private C readChecked(ApplyContext context, Bytes command) {
+        boolean isEarlier = context.checked() == Checked.BY_EARLIER_VERSION;
+        try {
+            return exclusively(() -> isEarlier ? codec.decodeEarlier(command) : codec.decode(command));
+        } catch (IllegalArgumentException e) {
+            String remedy = isEarlier
+                    ? "An earlier version wrote it: start this node with a version that still reads it"
+                    : "Start this node with a version that reads it. If you have removed the field, declare a higher"
+                            + " applicationVersion; if it is new, upgrade this node, and mark new fields and types with"
+                            + " @Since";
+            throw new StateMachineException(
+                    "entry " + entry(context) + " has a command that counts on other nodes, but this version of the"
+                            + " application cannot read it: " + e.getMessage() + ". " + remedy,
+                    e);
+        }
+    }
+
+    private C readUnchecked(ApplyContext context, Bytes command) {
+        boolean isLegacy = context.features() < Levels.REVISED_RULES;
+        try {
+            return exclusively(() -> isLegacy ? codec.decodeLegacy(command) : codec.decode(command));
+        } catch (IllegalArgumentException e) {
+            if (!isLegacy) {
+                throwErrorIn(e);
+            }
+            warn(context, e);
+            throw e;
+        }
+    }
+
+    /** A parser may wrap an {@link Error}, which need not happen on other nodes, and so must not become a refusal. */
+    private static void throwErrorIn(Throwable failure) {
+        Throwable cause = failure;
+        for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
+            if (cause instanceof Error error) {
+                throw error;
+            }
+        }
+    }
+
+    private void warn(ApplyContext context, IllegalArgumentException reason) {
+        if (Long.bitCount(++skipped) == 1) { // the 1st, 2nd, 4th, ..: a replay may skip the whole log
+            LOG.warn(
+                    "the command in entry {} cannot be read and is skipped ({} so far): {}. It was appended without a"
+                            + " check, so another node or version may have applied it. If you have changed the types"
+                            + " of commands, start this node with a version that reads it",
+                    entry(context),
+                    skipped,
+                    reason.getMessage());
+        }
+    }
+
+    static String entry(ApplyContext context) {
+        return context.index() + "@" + context.term();
+    }
+}
