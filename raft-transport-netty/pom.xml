@@ -22,6 +22,28 @@
       <groupId>io.raftkit</groupId>
       <artifactId>raft-core</artifactId>
     </dependency>
+    <!-- Maven takes the nearest version of each jar. Naming them all keeps them on one line beside gRPC (ADR 0032).
+         Name only jars that both 4.1 and 4.2 have: a BOM of 4.1 would leave any other at 4.2. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-buffer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-resolver</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-unix-common</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>

@@ -6,10 +6,8 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftkit.RaftNode;
@@ -19,6 +17,7 @@ import io.raftkit.transport.netty.tls.ConnectionSecurity;
 import io.raftkit.transport.netty.tls.PlainText;
 import io.raftkit.transport.netty.wire.ConnectionErrorHandler;
 import io.raftkit.transport.netty.wire.FrameDecoder;
+import io.raftkit.transport.netty.wire.NettyLibrary;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -54,8 +53,7 @@ public final class ClientPort implements AutoCloseable {
         this.security = options.tls() == null
                 ? new PlainText(options.isPlainTextAllowed())
                 : options.tls().secure(node.id(), HANDSHAKE_TIMEOUT); // first, because it can fail
-        this.loop = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("raftkit-" + node.id() + "-clients", true), NioIoHandler.newFactory());
+        this.loop = NettyLibrary.nioLoop(new DefaultThreadFactory("raftkit-" + node.id() + "-clients", true));
         this.channels = new DefaultChannelGroup(loop.next(), true);
     }
 
@@ -72,13 +70,17 @@ public final class ClientPort implements AutoCloseable {
      * @throws TransportException if it cannot listen there, or the options do not allow it
      */
     public static ClientPort open(RaftNode node, String address, ClientPortOptions options) {
-        InetSocketAddress listening = resolved(HostPort.parse(address));
+        return NettyLibrary.setUp(() -> open(node, resolved(HostPort.parse(address)), options));
+    }
+
+    private static ClientPort open(RaftNode node, InetSocketAddress listening, ClientPortOptions options) {
+        NettyLibrary.tryOut();
         ClientPort port = new ClientPort(node, options);
         try {
             port.security.requireAllowed(listening);
             port.listen(listening);
             return port;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             port.close();
             throw e;
         }

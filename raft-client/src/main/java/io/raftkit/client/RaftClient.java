@@ -9,6 +9,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Published;
 import io.raftkit.spi.SessionLink;
+import io.raftkit.transport.netty.wire.NettyLibrary;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -53,12 +54,16 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
      *
      * @param servers the id of each node, and the address of its {@link ClientPort}
      * @throws IllegalArgumentException if there is no server
+     * @throws io.raftkit.error.TransportException if the certificate is invalid, or the version of Netty does not fit
      */
     public static RaftClient connect(ClientOptions options, List<Endpoint> servers) {
         if (servers.isEmpty()) {
             throw new IllegalArgumentException("a client needs at least one server");
         }
-        return new RaftClient(options, servers);
+        return NettyLibrary.setUp(() -> {
+            NettyLibrary.tryOut();
+            return new RaftClient(options, servers);
+        });
     }
 
     /**

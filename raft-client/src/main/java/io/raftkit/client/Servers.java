@@ -2,8 +2,6 @@ package io.raftkit.client;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.NotLeaderException;
@@ -17,6 +15,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
 import io.raftkit.transport.netty.tls.PlainText;
 import io.raftkit.transport.netty.wire.BackgroundResolver;
+import io.raftkit.transport.netty.wire.NettyLibrary;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.time.Duration;
 import java.util.List;
@@ -52,8 +51,7 @@ final class Servers {
         this.security = options.tls() == null
                 ? new PlainText(options.isPlainTextAllowed())
                 : options.tls().secure(options.name(), HANDSHAKE_TIMEOUT);
-        this.group =
-                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(thread, true), NioIoHandler.newFactory());
+        this.group = NettyLibrary.nioLoop(new DefaultThreadFactory(thread, true));
         this.loop = group.next();
         this.resolver = new BackgroundResolver(new DefaultThreadFactory(thread + "-dns", true));
         this.connections = servers.stream()
@@ -176,14 +174,14 @@ final class Servers {
     /** Runs a task on the event loop, unless the client is closed first. */
     void schedule(Duration delay, Runnable task) {
         try {
-            var unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = loop.schedule(() -> log.guard(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             // The client is closed.
         }
     }
 
     long nanoTime() {
-        return loop.ticker().nanoTime();
+        return System.nanoTime();
     }
 
     boolean isClosed() {

@@ -123,6 +123,11 @@ final class MessageDispatcher implements Transport.Receiver {
     }
 
     @Override
+    public void failed(Throwable cause) {
+        lifecycle.fail(cause);
+    }
+
+    @Override
     public long unprocessedBytes() {
         return inbox.messageBytes();
     }

@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.consensus.RecoveredState;
 import io.raftkit.error.StorageException;
+import io.raftkit.libraries.Library;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RecoveredLog;
@@ -138,6 +139,9 @@ public final class NodeRuntime implements AutoCloseable {
             node = wired;
         } catch (RuntimeException | Error e) {
             close();
+            Library.explain(e).filter(unused -> e instanceof Error).ifPresent(explanation -> {
+                throw new IllegalStateException(settings + " cannot start: " + explanation, e);
+            });
             throw e;
         }
     }

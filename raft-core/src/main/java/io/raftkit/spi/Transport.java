@@ -106,6 +106,12 @@ public interface Transport extends AutoCloseable {
         default void congested(NodeId peer) {}
 
         /**
+         * The transport cannot work any more, for instance because its thread has ended. The node fails with this
+         * cause. Not for the failure of a connection, which the transport opens again.
+         */
+        default void failed(Throwable cause) {}
+
+        /**
          * The approximate size in bytes of received messages that are not processed yet. A transport may stop reading
          * while it is large.
          */

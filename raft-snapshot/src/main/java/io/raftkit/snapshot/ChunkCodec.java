@@ -1,5 +1,6 @@
 package io.raftkit.snapshot;
 
+import io.raftkit.libraries.Library;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -30,7 +31,8 @@ enum ChunkCodec {
                 ZstdChunks.load();
             } catch (LinkageError e) {
                 throw new IllegalStateException(
-                        "the zstd library is missing: add com.github.luben:zstd-jni to the application's dependencies",
+                        "the zstd library is missing or does not work here: add com.github.luben:zstd-jni to the"
+                                + " application's dependencies; " + Library.ZSTD.versions(),
                         e);
             }
         }

@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.libraries.Library;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine.Capture;
@@ -96,6 +97,12 @@ public final class MapDbState implements AutoCloseable {
         } catch (RuntimeException e) {
             pages.close();
             throw e;
+        } catch (LinkageError e) {
+            pages.close();
+            throw new IllegalStateException(
+                    "a state on disk needs raft-storage-mapdb as a direct dependency, without exclusions: "
+                            + Library.explain(e).orElse(e.toString()),
+                    e);
         }
     }
 

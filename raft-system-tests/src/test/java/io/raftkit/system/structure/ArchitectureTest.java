@@ -128,6 +128,12 @@ class ArchitectureTest {
      * types of a package. The modules that are not listed use only the API of others.
      */
     private static final Map<String, Set<String>> SHARED = Map.of(
+            "raft-transport-netty",
+            Set.of("libraries.Library"),
+            "raft-storage-mapdb",
+            Set.of("libraries.Library"),
+            "raft-snapshot",
+            Set.of("libraries.Library"),
             "raft-client",
             Set.of("session.SessionRequest", "transport.netty.wire.*", "transport.netty.tls.PlainText"),
             "raft-testkit",

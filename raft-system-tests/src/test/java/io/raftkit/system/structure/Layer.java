@@ -16,6 +16,7 @@ import java.util.List;
 record Layer(String packages, List<Layer> mayUse) {
     static final String ROOT = "io.raftkit";
 
+    static final Layer LIBRARIES = layer("libraries..");
     static final Layer MODEL = layer("model..");
     static final Layer ERROR = layer("error..", MODEL);
     static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
@@ -23,16 +24,16 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
     static final Layer MACHINES = layer("machines..", MODEL, ERROR);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
-    static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION);
+    static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION, LIBRARIES);
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, MEMORY);
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API);
     static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
-    static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC);
+    static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
     static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, SESSION, API, CODEC, NETTY);
-    static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, TYPED);
-    static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, TYPED, LIBRARIES);
+    static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, LIBRARIES);
     static final Layer COORDINATION = layer("coordination", MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);
     static final Layer STARTER = layer("coordination.spring..", MODEL, SPI, API, NETTY, COORDINATION);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
@@ -64,6 +65,7 @@ record Layer(String packages, List<Layer> mayUse) {
 
     static List<Layer> all() {
         return List.of(
+                LIBRARIES,
                 MODEL,
                 ERROR,
                 CONSENSUS,

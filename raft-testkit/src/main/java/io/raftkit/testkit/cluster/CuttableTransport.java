@@ -119,6 +119,11 @@ final class CuttableTransport implements Transport {
         }
 
         @Override
+        public void failed(Throwable cause) {
+            receiver.failed(cause);
+        }
+
+        @Override
         public long unprocessedBytes() {
             return receiver.unprocessedBytes();
         }

@@ -1,6 +1,7 @@
 package io.raftkit.transport.netty;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.group.ChannelGroup;
 import io.raftkit.codec.Hello;
@@ -91,6 +92,12 @@ final class Acceptor extends ChannelInitializer<Channel> {
         handshaking.put(channel, from);
         channel.closeFuture().addListener(closed -> closed(channel, from));
         Handshake.install(channel.pipeline(), new AcceptorHandshake(context, this));
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        context.log().error("cannot accept a connection", cause);
+        ctx.close();
     }
 
     private static InetAddress address(Channel channel) {

@@ -8,7 +8,9 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Transport;
+import io.raftkit.transport.netty.wire.NettyLibrary;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
@@ -81,7 +83,7 @@ public final class NettyTransport implements Transport {
     /**
      * {@inheritDoc}
      *
-     * @throws TransportException if the sockets that the options select cannot be used
+     * @throws TransportException if Netty, or the sockets that the options select, cannot be used
      */
     @Override
     public Optional<EventLoop> openLoop(String name) {
@@ -94,7 +96,8 @@ public final class NettyTransport implements Transport {
      * {@inheritDoc}
      *
      * @throws TransportException if the server's address is not {@code host:port} or is in use, if it is not a loopback
-     *     address and the options have neither TLS nor plain text, or if the certificate is invalid
+     *     address and the options have neither TLS nor plain text, if the certificate is invalid, or if the version of
+     *     Netty or protobuf-java does not fit
      * @throws IllegalStateException if it was started or closed before
      */
     @Override
@@ -102,12 +105,11 @@ public final class NettyTransport implements Transport {
         if (closed.get() || started.getAndSet(true)) {
             throw new IllegalStateException("a transport can be started only once, and not after it was closed");
         }
-        NodeLoop opened = loop;
-        if (opened == null) {
-            opened = new NodeLoop(options, "raftkit-" + local.self().id() + "-net");
-            loop = opened;
-        }
-        running = RunningTransport.start(local, receiver, options, listenAddress, opened);
+        NodeLoop ofNode = loop;
+        NodeLoop opened =
+                ofNode == null ? new NodeLoop(options, "raftkit-" + local.self().id() + "-net") : ofNode;
+        loop = opened;
+        running = NettyLibrary.setUp(() -> RunningTransport.start(local, receiver, options, listenAddress, opened));
     }
 
     /**
@@ -206,6 +208,11 @@ public final class NettyTransport implements Transport {
     /** The number of failures that no peer should be able to cause. */
     long errors() {
         return started().errors();
+    }
+
+    /** The event loop of a transport that was started. */
+    NodeLoop nodeLoop() {
+        return Objects.requireNonNull(loop, "the transport was not started");
     }
 
     private RunningTransport started() {

@@ -1,10 +1,10 @@
 package io.raftkit.transport.netty;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.transport.netty.wire.NettyLibrary;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -37,11 +37,14 @@ final class NodeLoop implements EventLoop {
     /**
      * Creates a loop whose thread starts with the first task.
      *
-     * @throws io.raftkit.error.TransportException if the sockets that the options select cannot be used
+     * @throws io.raftkit.error.TransportException if Netty, or the sockets that the options select, cannot be used
      */
     NodeLoop(NettyOptions options, String thread) {
-        this.sockets = Sockets.of(options.io());
-        this.group = new MultiThreadIoEventLoopGroup(1, threads(thread), sockets.handlers());
+        this.sockets = NettyLibrary.setUp(() -> {
+            NettyLibrary.tryOut();
+            return Sockets.open(options.io(), threads(thread));
+        });
+        this.group = sockets.group();
         this.loop = group.next();
     }
 
@@ -105,7 +108,7 @@ final class NodeLoop implements EventLoop {
 
     @Override
     public long nanoTime() {
-        return loop.ticker().nanoTime();
+        return System.nanoTime();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.raftkit.codec.EncodedMessage;
 import io.raftkit.codec.Hello;
 import io.raftkit.codec.HelloResponse.Welcome;
 import io.raftkit.codec.MessageWriter;
+import io.raftkit.libraries.Library;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
@@ -61,6 +62,7 @@ final class PeerConnection {
     private final MessageWriter writer = new MessageWriter();
     private final SendQueue queue;
     private final ExponentialBackoff backoff;
+    private final Runnable guardedFlush;
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private final AtomicBoolean congested = new AtomicBoolean();
     private volatile boolean connected;
@@ -69,6 +71,9 @@ final class PeerConnection {
     private @Nullable Channel channel;
     private @Nullable Future<?> retry;
 
+    /** Resets the backoff when the connection has lasted. */
+    private @Nullable Future<?> probation;
+
     /** Whether to connect once, although the connection is not kept open. */
     private boolean isWanted;
 
@@ -76,7 +81,6 @@ final class PeerConnection {
     private String address;
 
     private ClusterId theirCluster = ClusterId.NONE;
-    private long welcomedAt;
     private boolean stopped;
 
     /** Counts dropped messages in {@code dropped}. */
@@ -97,6 +101,7 @@ final class PeerConnection {
         this.address = addresses.configured().address();
         this.queue = new SendQueue(context.options().maxQueuedBytes());
         this.backoff = new ExponentialBackoff(context.options(), new SplittableRandom());
+        this.guardedFlush = () -> context.log().guard(this::flush);
     }
 
     NodeId id() {
@@ -171,7 +176,7 @@ final class PeerConnection {
     private void scheduleFlush() {
         if (!flushScheduled.get() && !flushScheduled.getAndSet(true)) {
             try {
-                loop.execute(this::flush);
+                loop.execute(guardedFlush);
             } catch (RejectedExecutionException e) {
                 // The transport was closed in the meantime.
                 dropped.add(queue.clearOffered());
@@ -270,12 +275,14 @@ final class PeerConnection {
             failed();
             return;
         }
-        ChannelFuture attempt = dialer.dial(target, new ChannelInitializer<Channel>() {
-            @Override
-            protected void initChannel(Channel opened) {
-                Handshake.install(opened.pipeline(), new DialerHandshake(context, PeerConnection.this));
-            }
-        });
+        ChannelFuture attempt;
+        try {
+            attempt = dialer.dial(target, new Initializer());
+        } catch (Throwable e) { // otherwise there would be no further attempt
+            context.log().error(subject(), e);
+            failed();
+            return;
+        }
         Channel opened = attempt.channel();
         channel = opened;
         String subject = subject();
@@ -298,7 +305,11 @@ final class PeerConnection {
 
     /** Ends an attempt. Its channel may never close: if no socket could be created, there is nothing to close. */
     private void attemptFailed(Channel opened, String subject, Throwable cause) {
-        logFailure(subject, reason(cause));
+        if (Library.isLinkageError(cause)) {
+            context.log().error(subject, cause);
+        } else {
+            logFailure(subject, reason(cause));
+        }
         close(opened);
         ended(opened);
     }
@@ -348,7 +359,9 @@ final class PeerConnection {
         }
         theirCluster = welcome.cluster();
         version = welcome.version();
-        welcomedAt = loop.ticker().nanoTime();
+        // Not at once: a peer that closes each connection must not be connected to without delay.
+        probation = loop.schedule(
+                backoff::reset, context.options().maxReconnectDelay().toNanos(), TimeUnit.NANOSECONDS);
         connected = true;
         isWanted = false;
         addresses.all().forEach(each -> context.log().resolved(subject(each)));
@@ -370,10 +383,8 @@ final class PeerConnection {
     }
 
     private void lost() {
-        long lasted = loop.ticker().nanoTime() - welcomedAt;
-        if (lasted >= context.options().maxReconnectDelay().toNanos()) {
-            // Not after a short one: a peer that closes each connection at once must not be connected to without delay.
-            backoff.reset();
+        if (probation != null) {
+            probation.cancel(false);
         }
         retryLater();
         if (!isBulk) {
@@ -414,6 +425,20 @@ final class PeerConnection {
         }
         if (channel != null) {
             close(channel);
+        }
+    }
+
+    /** Begins the handshake on a new channel. */
+    private final class Initializer extends ChannelInitializer<Channel> {
+        @Override
+        protected void initChannel(Channel opened) {
+            Handshake.install(opened.pipeline(), new DialerHandshake(context, PeerConnection.this));
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+            context.log().error(subject(), cause);
+            ctx.close();
         }
     }
 

@@ -11,6 +11,9 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.ChannelGroupFuture;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.Future;
+import io.raftkit.codec.HandshakeCodec;
+import io.raftkit.codec.HelloResponse;
+import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
@@ -55,11 +58,12 @@ final class RunningTransport {
 
     private RunningTransport(Local local, Receiver receiver, NettyOptions options, NodeLoop nodeLoop) {
         String self = local.self().id().value();
-        TransportLog log = new TransportLog(self + "/" + local.group());
+        Receiver whileOpen = deliveringUntilClosed(receiver);
+        TransportLog log = TransportLog.reportingLinkageErrors(self + "/" + local.group(), whileOpen::failed);
         this.local = local;
         this.options = options;
         this.membership = Membership.unknown(local).upToVersion(options.newestVersion());
-        this.context = new TransportContext(options, log, () -> membership, deliveringUntilClosed(receiver));
+        this.context = new TransportContext(options, log, () -> membership, whileOpen);
         this.sockets = nodeLoop.sockets();
         this.nodeLoop = nodeLoop;
         this.loop = nodeLoop.loop();
@@ -101,6 +105,13 @@ final class RunningTransport {
             }
 
             @Override
+            public void failed(Throwable cause) {
+                if (!closed) {
+                    receiver.failed(cause);
+                }
+            }
+
+            @Override
             public long unprocessedBytes() {
                 return receiver.unprocessedBytes();
             }
@@ -126,12 +137,30 @@ final class RunningTransport {
         }
         RunningTransport transport = new RunningTransport(local, receiver, options, loop);
         try {
+            transport.tryOutCodec();
             transport.listen(address);
+            transport.watchEventLoop();
             return transport;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             transport.close();
             throw e;
         }
+    }
+
+    /** Uses protobuf-java once, so that a version that does not fit fails the start, not each handshake. */
+    private void tryOutCodec() {
+        try {
+            HandshakeCodec.decodeResponse(HandshakeCodec.encode(new HelloResponse.Refused("a trial")));
+        } catch (MalformedMessageException e) {
+            throw new TransportException("protobuf-java cannot read what it has written", e);
+        }
+    }
+
+    /** Netty ends an event loop after an {@link Error} in its own code. No message would arrive any more. */
+    private void watchEventLoop() {
+        var unused = loop.terminationFuture()
+                .addListener(end -> context.receiver()
+                        .failed(new TransportException("the network thread has ended; Netty has logged why")));
     }
 
     private void listen(HostPort address) {
@@ -210,9 +239,9 @@ final class RunningTransport {
 
     private void unlessClosed(Runnable change) {
         try {
-            loop.execute(change);
+            loop.execute(() -> context.log().guard(change));
         } catch (RejectedExecutionException e) {
-            context.log().debug("not reconfigured: the transport is closed");
+            context.log().debug("a change was dropped: the event loop has ended");
         }
     }
 
@@ -239,10 +268,10 @@ final class RunningTransport {
     /** Closes all sockets and ends the threads. Nothing is delivered after it returns. */
     void close() {
         closed = true;
-        loop.execute(peers::stop);
+        unlessClosed(peers::stop);
         // Shutting down the event loop does not wait for its channels: the port would stay in use for a while.
         ChannelGroupFuture allClosed = channels.close();
-        if (!loop.inEventLoop()) {
+        if (!loop.inEventLoop() && !loop.isTerminated()) {
             awaitDespitePauses(allClosed);
         }
         Future<?> end = nodeLoop.close();

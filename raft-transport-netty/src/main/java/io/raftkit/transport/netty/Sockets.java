@@ -1,13 +1,13 @@
 package io.raftkit.transport.netty;
 
 import io.netty.channel.ChannelFactory;
-import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
@@ -16,64 +16,66 @@ import io.netty.channel.uring.IoUringIoHandler;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.raftkit.error.TransportException;
+import io.raftkit.libraries.Library;
+import io.raftkit.transport.netty.wire.NettyLibrary;
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One of Netty's socket implementations.
+ * One of Netty's socket implementations, with an event loop. Only io_uring may use classes that Netty 4.1 lacks.
  *
  * @param name for the log
- * @param handlers creates the I/O handler of an event loop
+ * @param group has one event loop, whose thread starts with the first task
  * @param listening creates sockets that listen
  * @param connecting creates sockets that connect
  */
 record Sockets(
         String name,
-        IoHandlerFactory handlers,
+        EventLoopGroup group,
         ChannelFactory<? extends ServerChannel> listening,
         ChannelFactory<? extends SocketChannel> connecting) {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
     /**
-     * The implementation that the options select.
+     * Opens the implementation that the options select.
      *
      * @throws TransportException if this machine or class path does not support it
      */
-    static Sockets of(NettyIo wanted) {
+    static Sockets open(NettyIo wanted, ThreadFactory thread) {
+        if (wanted == NettyIo.NIO) {
+            return nio(thread);
+        }
         try {
-            return switch (wanted) {
-                case AUTO -> isEpollAvailable() ? OfEpoll.open() : OfNio.open();
-                case EPOLL -> OfEpoll.open();
-                case IO_URING -> OfIoUring.open();
-                case NIO -> OfNio.open();
-            };
+            return wanted == NettyIo.IO_URING ? OfIoUring.open(thread) : OfEpoll.open(thread);
         } catch (LinkageError e) {
-            String library = "netty-transport-native-" + (wanted == NettyIo.EPOLL ? "epoll" : "io_uring");
+            if (wanted == NettyIo.AUTO) {
+                LOG.debug("epoll cannot be used here", e);
+                return nio(thread);
+            }
+            String needs = wanted == NettyIo.EPOLL
+                    ? "netty-transport-native-epoll"
+                    : "Netty 4.2, and netty-transport-native-io_uring";
             throw new TransportException(
-                    wanted + " cannot be used here; is this Linux, and is " + library
-                            + ", with the classifier of this machine, on the class path?",
+                    wanted + " cannot be used here: it needs Linux, and " + needs
+                            + " with the classifier of this machine and the version of the other jars; "
+                            + Library.NETTY.versions(),
                     e);
         }
     }
 
-    private static boolean isEpollAvailable() {
-        try {
-            return OfEpoll.isAvailable();
-        } catch (LinkageError e) {
-            return false;
-        }
+    private static Sockets nio(ThreadFactory thread) {
+        return new Sockets("NIO", NettyLibrary.nioLoop(thread), NioServerSocketChannel::new, NioSocketChannel::new);
     }
 
     /** In a class of its own, because the library may be missing. */
     private static final class OfEpoll {
-        private static final int UNLIMITED_EVENTS = 0;
-
-        static boolean isAvailable() {
-            return Epoll.isAvailable();
-        }
-
-        static Sockets open() {
+        @SuppressWarnings("deprecation") // 4.1 has no other class, and in 4.2 it wraps the successor
+        static Sockets open(ThreadFactory thread) {
             Epoll.ensureAvailability();
             return new Sockets(
                     "epoll",
-                    EpollIoHandler.newFactory(UNLIMITED_EVENTS, SpinningSelectStrategy::new),
+                    new EpollEventLoopGroup(1, thread, SpinningSelectStrategy::new),
                     EpollServerSocketChannel::new,
                     EpollSocketChannel::new);
         }
@@ -81,19 +83,13 @@ record Sockets(
 
     /** In a class of its own, because the library may be missing. */
     private static final class OfIoUring {
-        static Sockets open() {
+        static Sockets open(ThreadFactory thread) {
             IoUring.ensureAvailability();
             return new Sockets(
                     "io_uring",
-                    IoUringIoHandler.newFactory(),
+                    new MultiThreadIoEventLoopGroup(1, thread, IoUringIoHandler.newFactory()),
                     IoUringServerSocketChannel::new,
                     IoUringSocketChannel::new);
-        }
-    }
-
-    private static final class OfNio {
-        static Sockets open() {
-            return new Sockets("NIO", NioIoHandler.newFactory(), NioServerSocketChannel::new, NioSocketChannel::new);
         }
     }
 }

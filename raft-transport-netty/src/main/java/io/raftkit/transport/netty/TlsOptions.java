@@ -8,6 +8,7 @@ import io.raftkit.transport.netty.tls.PemFiles;
 import io.raftkit.transport.netty.tls.ReloadingCertificates;
 import io.raftkit.transport.netty.tls.TlsContexts;
 import io.raftkit.transport.netty.tls.TlsSecurity;
+import io.raftkit.transport.netty.wire.NettyLibrary;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +75,7 @@ public final class TlsOptions {
      * @throws TransportException if OpenSSL cannot be loaded
      */
     public TlsOptions openSsl() {
-        if (!OpenSsl.isAvailable()) {
+        if (!NettyLibrary.setUp(OpenSsl::isAvailable)) {
             throw new TransportException(
                     "OpenSSL cannot be used; is netty-tcnative-boringssl-static in the class path?",
                     OpenSsl.unavailabilityCause());

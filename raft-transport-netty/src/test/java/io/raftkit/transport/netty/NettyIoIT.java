@@ -67,6 +67,9 @@ class NettyIoIT {
 
     @Test
     void epollIsTheDefaultWhereItIsSupported() {
-        assertThat(Sockets.of(NettyIo.AUTO).name()).isEqualTo(Epoll.isAvailable() ? "epoll" : "NIO");
+        NodeLoop loop = new NodeLoop(NettyOptions.DEFAULTS, "test");
+        loop.close().awaitUninterruptibly();
+
+        assertThat(loop.sockets().name()).isEqualTo(Epoll.isAvailable() ? "epoll" : "NIO");
     }
 }

@@ -51,12 +51,19 @@ public record TlsContexts(SslContext accepting, SslContext dialling) {
                     trusting.apply(server.sslProvider(provider).protocols(VERSIONS))
                             .clientAuth(ClientAuth.REQUIRE)
                             .build(),
-                    // Certificates name node ids, not hosts: CertificateNames checks them after the handshake.
-                    trusting.apply(client.sslProvider(provider).protocols(VERSIONS))
-                            .endpointIdentificationAlgorithm(null)
+                    withoutHostCheck(trusting.apply(client.sslProvider(provider).protocols(VERSIONS)))
                             .build());
         } catch (SSLException | IllegalArgumentException e) {
             throw new TransportException("TLS cannot be set up: " + e.getMessage(), e);
+        }
+    }
+
+    /** Certificates name node ids, not hosts: {@code CertificateNames} checks them after the handshake. */
+    private static SslContextBuilder withoutHostCheck(SslContextBuilder client) {
+        try {
+            return client.endpointIdentificationAlgorithm(null);
+        } catch (NoSuchMethodError e) {
+            return client; // older versions of 4.1 never check the host
         }
     }
 }

@@ -6,6 +6,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
+import io.raftkit.libraries.Library;
 import io.raftkit.transport.netty.wire.CertificateNames;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.Certificate;
@@ -96,6 +97,10 @@ final class TlsHandshakeHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void fail(ChannelHandlerContext ctx, Throwable cause) {
+        if (Library.isLinkageError(cause)) {
+            ctx.fireExceptionCaught(cause);
+            return;
+        }
         Throwable root = cause;
         while (root.getCause() != null && !root.getCause().equals(root)) {
             root = root.getCause();

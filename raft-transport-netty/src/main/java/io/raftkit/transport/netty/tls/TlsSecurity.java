@@ -2,6 +2,7 @@ package io.raftkit.transport.netty.tls;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -54,6 +55,12 @@ public final class TlsSecurity implements ConnectionSecurity {
                     tls.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
                     channel.pipeline().addFirst(tls, new TlsHandshakeHandler(isDialler));
                 }
+            }
+
+            @Override
+            public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+                ctx.fireExceptionCaught(cause); // the last handler reports it
+                var unused = ctx.close();
             }
         };
     }

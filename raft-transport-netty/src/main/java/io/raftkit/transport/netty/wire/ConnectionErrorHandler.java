@@ -3,6 +3,7 @@ package io.raftkit.transport.netty.wire;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.raftkit.codec.MalformedMessageException;
+import io.raftkit.libraries.Library;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -38,8 +39,10 @@ public final class ConnectionErrorHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void log(@Nullable SocketAddress remote, Throwable cause) {
-        // Native sockets throw NotYetConnectedException if a connection is reset before anything was read.
-        if (cause instanceof IOException || cause instanceof NotYetConnectedException) {
+        if (Library.isLinkageError(cause)) {
+            log.error("connection with " + remote + " closed", cause);
+        } else if (cause instanceof IOException || cause instanceof NotYetConnectedException) {
+            // Native sockets throw NotYetConnectedException if a connection is reset before anything was read.
             log.debug("connection with " + remote + " lost: " + cause.getMessage());
         } else if (!(cause instanceof MalformedMessageException || cause instanceof ProtocolViolationException)) {
             log.error("connection with " + remote + " closed after a failure", cause);

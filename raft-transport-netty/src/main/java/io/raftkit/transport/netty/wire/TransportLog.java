@@ -1,5 +1,7 @@
 package io.raftkit.transport.netty.wire;
 
+import io.raftkit.error.TransportException;
+import io.raftkit.libraries.Library;
 import io.raftkit.model.Endpoint;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -25,6 +27,7 @@ public final class TransportLog {
     private final String prefix;
     private final Consumer<String> warnings;
     private final LongSupplier nanoTime;
+    private final Consumer<Throwable> onLinkageError;
     private final LongAdder errors = new LongAdder();
 
     /** A logged problem. */
@@ -52,9 +55,20 @@ public final class TransportLog {
 
     /** A log that sends warnings elsewhere and reads another clock. */
     public TransportLog(String server, Consumer<String> warnings, LongSupplier nanoTime) {
+        this(server, warnings, nanoTime, cause -> {});
+    }
+
+    private TransportLog(
+            String server, Consumer<String> warnings, LongSupplier nanoTime, Consumer<Throwable> onLinkageError) {
+        this.onLinkageError = onLinkageError;
         this.prefix = server + ": ";
         this.warnings = warnings;
         this.nanoTime = nanoTime;
+    }
+
+    /** A log that also tells {@code onLinkageError} of errors that would recur on every connection. */
+    public static TransportLog reportingLinkageErrors(String server, Consumer<Throwable> onLinkageError) {
+        return new TransportLog(server, LOG::warn, System::nanoTime, onLinkageError);
     }
 
     public void debug(String text) {
@@ -71,7 +85,22 @@ public final class TransportLog {
 
     public void error(String text, @Nullable Throwable cause) {
         errors.increment();
-        LOG.error("{}{}", prefix, Endpoint.printable(text), cause);
+        if (cause != null && Library.isLinkageError(cause)) {
+            String explanation = Library.explain(cause).orElse(text + ": " + cause);
+            LOG.error("{}{}", prefix, explanation, cause);
+            onLinkageError.accept(new TransportException(explanation, cause));
+        } else {
+            LOG.error("{}{}", prefix, Endpoint.printable(text), cause);
+        }
+    }
+
+    /** Runs a task of an event loop, and reports its failure, which Netty would only log, or hide in a future. */
+    public void guard(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            error("a task of the network thread has failed", e);
+        }
     }
 
     /** The number of failures that no peer should be able to cause. */

@@ -1,0 +1,125 @@
+package io.raftkit.libraries;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A library whose version the application chooses. docs/COMPATIBILITY.md has the same ranges.
+ *
+ * <p>A version is never refused by its number, which repackaged jars lose or misstate. Instead, code uses the library,
+ * and asks {@link #explain} if that ends in a {@link LinkageError}.
+ */
+public enum Library {
+    PROTOBUF(
+            "protobuf-java",
+            "3.25 to 4.36, except 4.26.0 to 4.27.4",
+            "com.google.protobuf.",
+            "protobuf-java CodedInputStream"),
+    NETTY(
+            "Netty",
+            "4.1.100 to 4.2, all jars of the same line",
+            "io.netty.",
+            "netty-common util.AttributeKey",
+            "netty-buffer buffer.ByteBuf",
+            "netty-transport channel.Channel",
+            "netty-resolver resolver.AddressResolver",
+            "netty-handler handler.ssl.SslHandler"),
+    DAGGER("Dagger", "2.50 to 2.60", "dagger.", "dagger Lazy"),
+    ZSTD("zstd-jni", "1.5.5 to 1.5.7", "com.github.luben.zstd.", "zstd-jni Zstd"),
+    MAPDB("MapDB", "3.1.0", "org.mapdb.", "mapdb DB", "elsa elsa.ElsaMaker"),
+    KOTLIN("kotlin-stdlib", "1.9 to 2.4", "kotlin.", "kotlin-stdlib Unit"),
+    GUAVA("Guava", "31 to 33", "com.google.common.", "guava cache.Cache"),
+    ECLIPSE_COLLECTIONS(
+            "Eclipse Collections",
+            "10.4",
+            "org.eclipse.collections.",
+            "eclipse-collections-api api.LongIterable",
+            "eclipse-collections impl.Counter");
+
+    /** Ends the search in causes that form a cycle. */
+    private static final int MAX_CAUSES = 16;
+
+    private final String title;
+    private final String range;
+    private final String packagePrefix;
+
+    @SuppressWarnings("ImmutableEnumChecker") // an immutable list of records
+    private final List<Jar> jars;
+
+    /** Each of {@code jars} is the name of an artifact, a space, and one of its classes without the prefix. */
+    Library(String title, String range, String packagePrefix, String... jars) {
+        this.title = title;
+        this.range = range;
+        this.packagePrefix = packagePrefix;
+        this.jars = Stream.of(jars)
+                .map(jar -> jar.split(" ", 2))
+                .map(words -> new Jar(words[0], packagePrefix + words[1]))
+                .toList();
+    }
+
+    /** Whether {@code failure} or one of its causes is a {@link LinkageError}, which no retry can mend. */
+    public static boolean isLinkageError(Throwable failure) {
+        return !linkageErrorAndCauses(failure).isEmpty();
+    }
+
+    /**
+     * Names the library that has caused a {@link LinkageError}, with the versions found and needed. Empty if
+     * {@code failure} has another cause.
+     */
+    public static Optional<String> explain(Throwable failure) {
+        List<Throwable> errors = linkageErrorAndCauses(failure);
+        // A message names what is missing. If it does not, the library has thrown the error itself.
+        return Stream.concat(
+                        errors.stream().map(error -> String.valueOf(error.getMessage())),
+                        errors.stream().flatMap(error -> thrower(error).stream()))
+                .flatMap(text -> Stream.of(values()).filter(library -> library.isNamedIn(text)))
+                .findFirst()
+                .map(library -> library.title + " does not fit: " + library.versions() + " (" + firstLine(errors.get(0))
+                        + "). See docs/COMPATIBILITY.md of RaftKit");
+    }
+
+    private static List<Throwable> linkageErrorAndCauses(Throwable failure) {
+        List<Throwable> errors = new ArrayList<>();
+        Throwable next = failure;
+        for (int i = 0; i < MAX_CAUSES && next != null; i++, next = next.getCause()) {
+            if (next instanceof LinkageError || !errors.isEmpty()) {
+                errors.add(next);
+            }
+        }
+        return errors;
+    }
+
+    private static Optional<String> thrower(Throwable error) {
+        return Stream.of(error.getStackTrace())
+                .map(StackTraceElement::getClassName)
+                .filter(name -> !name.startsWith("java.") && !name.startsWith("jdk."))
+                .findFirst();
+    }
+
+    private static String firstLine(Throwable error) {
+        return error.toString().lines().findFirst().orElse("");
+    }
+
+    private boolean isNamedIn(String text) {
+        return Stream.of(text.replace('/', '.').split("[^\\w.]+", -1)).anyMatch(name -> name.startsWith(packagePrefix));
+    }
+
+    /** The versions that were found, and those that are needed. */
+    public String versions() {
+        return "found " + jars.stream().map(Jar::describe).collect(Collectors.joining(", ")) + "; RaftKit needs "
+                + title + " " + range;
+    }
+
+    /** The library's name in the manual. */
+    public String title() {
+        return title;
+    }
+
+    /** The supported versions, in the words of the manual. */
+    public String range() {
+        return range;
+    }
+}
