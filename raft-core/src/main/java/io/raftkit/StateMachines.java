@@ -162,6 +162,20 @@ public final class StateMachines implements StateMachine {
     }
 
     @Override
+    public Bytes comparedPart(Bytes command, Bytes result) {
+        Address address = Address.in(command);
+        if (address == null) {
+            return part(first).machine().comparedPart(command, result);
+        }
+        if (!Address.isApplied(result)) {
+            return result.slice(0, 1); // the status without the reason
+        }
+        Bytes own = result.slice(1);
+        Bytes compared = part(address).machine().comparedPart(address.contentOf(command), own);
+        return compared.equals(own) ? result : Address.applied(compared);
+    }
+
+    @Override
     public Capture capture() {
         if (!isShared) {
             return part(first).machine().capture();

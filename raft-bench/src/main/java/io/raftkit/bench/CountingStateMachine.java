@@ -10,12 +10,22 @@ import java.nio.ByteBuffer;
 
 /** Counts commands. It takes next to no time, so that benchmarks measure RaftKit. */
 final class CountingStateMachine implements StateMachine {
+    private final Bytes result;
     private long count;
+
+    CountingStateMachine() {
+        this(Bytes.EMPTY);
+    }
+
+    /** Answers each command with {@code result}. */
+    CountingStateMachine(Bytes result) {
+        this.result = result;
+    }
 
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
         count++;
-        return Bytes.EMPTY;
+        return result;
     }
 
     @Override

@@ -34,12 +34,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /** A cluster of RaftKit nodes in this process. */
 final class LocalCluster implements AutoCloseable {
     /** Followers refuse proposals. Forwarding them would take longer, and so change the result. */
-    private static final RaftConfig CONFIG =
+    static final RaftConfig CONFIG =
             RaftConfig.builder().forwardProposals(false).build();
 
     /**
@@ -78,6 +79,11 @@ final class LocalCluster implements AutoCloseable {
 
     /** Starts nodes with logs, snapshots and network in memory. */
     static LocalCluster inMemory(int size) {
+        return inMemory(size, UnaryOperator.identity());
+    }
+
+    /** The same with other settings. */
+    static LocalCluster inMemory(int size, UnaryOperator<RaftNodeBuilder> settings) {
         MemoryNetwork network = new MemoryNetwork();
         List<Endpoint> members =
                 ids(size).stream().map(id -> new Endpoint(id, id.value())).toList();
@@ -85,7 +91,8 @@ final class LocalCluster implements AutoCloseable {
                 .start(
                         members,
                         CONFIG,
-                        (node, id) -> node.log(new MemoryLogStore())
+                        (node, id) -> settings.apply(node)
+                                .log(new MemoryLogStore())
                                 .snapshots(new MemorySnapshotStore())
                                 .transport(network.transport(id)));
     }
@@ -95,12 +102,18 @@ final class LocalCluster implements AutoCloseable {
      * loopback.
      */
     static LocalCluster onNettyAndMapDb(int size, Path directory, NettyOptions options) {
+        return onNettyAndMapDb(size, directory, options, UnaryOperator.identity());
+    }
+
+    /** The same with other settings. */
+    static LocalCluster onNettyAndMapDb(
+            int size, Path directory, NettyOptions options, UnaryOperator<RaftNodeBuilder> settings) {
         return new LocalCluster()
                 .start(
                         freeEndpoints(size),
                         CONFIG,
-                        (node, id) ->
-                                durable(node, directory.resolve(id.value())).transport(NettyTransport.create(options)));
+                        (node, id) -> durable(settings.apply(node), directory.resolve(id.value()))
+                                .transport(NettyTransport.create(options)));
     }
 
     /** Starts a single node, which recovers its log and snapshot from {@code directory}. */

@@ -40,8 +40,8 @@ public final class SessionComparison {
         try (Operations plain = Operations.writes(leader, Samples.command());
                 Operations other = Operations.of(kind, leader, Samples.command())) {
             for (int round = 0; round < ROUNDS; round++) {
-                rates[round] = perSecond(other, concurrent);
-                ratios[round] = rates[round] / perSecond(plain, concurrent);
+                rates[round] = perSecond(other, concurrent, TURN_NANOS);
+                ratios[round] = rates[round] / perSecond(plain, concurrent, TURN_NANOS);
             }
         }
         Arrays.sort(rates);
@@ -57,12 +57,13 @@ public final class SessionComparison {
                 ratios[3 * ROUNDS / 4]);
     }
 
-    private static double perSecond(Operations operations, int concurrent) throws InterruptedException {
+    /** The operations per second in one turn. */
+    static double perSecond(Operations operations, int concurrent, long turnNanos) throws InterruptedException {
         ClosedLoop loop = new ClosedLoop(operations, concurrent);
         long begun = System.nanoTime();
         long count = concurrent;
         loop.fill();
-        while (System.nanoTime() - begun < TURN_NANOS) {
+        while (System.nanoTime() - begun < turnNanos) {
             loop.completeOne();
             count++;
         }

@@ -2,6 +2,7 @@ package io.raftkit.codec;
 
 import io.raftkit.codec.v1.AppendEntriesResponseV1;
 import io.raftkit.codec.v1.ChangeV1;
+import io.raftkit.codec.v1.ChecksumsResponseV1;
 import io.raftkit.codec.v1.EndpointV1;
 import io.raftkit.codec.v1.EnvelopeV1;
 import io.raftkit.codec.v1.FetchSnapshotV1;
@@ -17,6 +18,8 @@ import io.raftkit.codec.v1.ProposalV1;
 import io.raftkit.codec.v1.ReadIndexResponseV1;
 import io.raftkit.codec.v1.ReadIndexV1;
 import io.raftkit.codec.v1.RemovedV1;
+import io.raftkit.codec.v1.ReplicaDifferenceV1;
+import io.raftkit.codec.v1.RequestChecksumsV1;
 import io.raftkit.codec.v1.RequestPreVoteV1;
 import io.raftkit.codec.v1.RequestVoteV1;
 import io.raftkit.codec.v1.SnapshotPieceV1;
@@ -25,6 +28,7 @@ import io.raftkit.codec.v1.VoteResponseV1;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.Member;
 import io.raftkit.model.Proposal;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.SnapshotChunk;
 
 /** Converts messages to protobuf. */
@@ -266,5 +270,38 @@ final class MessageEncoder implements Message.Visitor<MessageBody> {
                 RemovedV1.newBuilder()
                         .setConfigurationIndex(message.configurationIndex())
                         .build());
+    }
+
+    @Override
+    public MessageBody onRequestChecksums(Message.RequestChecksums message) {
+        RequestChecksumsV1.Builder request = RequestChecksumsV1.newBuilder()
+                .setFirstIndex(message.firstIndex())
+                .setLastIndex(message.lastIndex());
+        if (message.difference() != null) {
+            request.setDifference(difference(message.difference()));
+        }
+        return new MessageBody.Protobuf(EnvelopeV1.REQUEST_CHECKSUMS_FIELD_NUMBER, request.build());
+    }
+
+    @Override
+    public MessageBody onChecksumsResponse(Message.ChecksumsResponse message) {
+        ChecksumsResponseV1.Builder response = ChecksumsResponseV1.newBuilder()
+                .setFirstIndex(message.firstIndex())
+                .setLastIndex(message.lastIndex())
+                .setChecksums(SharedBytes.toProtobuf(message.checksums()))
+                .setApplication(message.applicationVersion());
+        if (message.difference() != null) {
+            response.setDifference(difference(message.difference()));
+        }
+        return new MessageBody.Protobuf(EnvelopeV1.CHECKSUMS_RESPONSE_FIELD_NUMBER, response.build());
+    }
+
+    private static ReplicaDifferenceV1 difference(ReplicaDifference difference) {
+        return ReplicaDifferenceV1.newBuilder()
+                .setNode(difference.node().value())
+                .setFirstIndex(difference.firstIndex())
+                .setLastIndex(difference.lastIndex())
+                .setDescription(difference.description())
+                .build();
     }
 }

@@ -57,8 +57,8 @@ final class Leader extends Role {
 
     List<RaftCore.Replica> followers() {
         List<RaftCore.Replica> all = new ArrayList<>();
-        followers.forEachPeer((id, follower) ->
-                all.add(new RaftCore.Replica(id, follower.matchIndex(), server.now() - follower.lastContact())));
+        followers.forEachPeer((id, follower) -> all.add(new RaftCore.Replica(
+                id, follower.matchIndex(), server.now() - follower.lastContact(), follower.levels())));
         return all;
     }
 

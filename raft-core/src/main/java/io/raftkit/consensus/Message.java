@@ -11,6 +11,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.RequestId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
@@ -449,6 +450,54 @@ public sealed interface Message {
         }
     }
 
+    /**
+     * The leader asks a follower for checksums of the results and events of entries. Sent only to servers that support
+     * {@link Levels#REVISED_RULES}.
+     *
+     * @param firstIndex the first entry of a run
+     * @param lastIndex the last entry; below {@code firstIndex} to ask for none
+     * @param difference what the leader has found about the receiver, until the receiver has confirmed it
+     */
+    record RequestChecksums(
+            long firstIndex, long lastIndex, @Nullable ReplicaDifference difference) implements Message {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.onRequestChecksums(this);
+        }
+    }
+
+    /**
+     * Response to {@link RequestChecksums}.
+     *
+     * @param firstIndex the request's
+     * @param lastIndex the request's, or the end of an earlier run if the sender lags or the message is full
+     * @param checksums eight bytes for each run of entries, zeros if it is unknown; empty if the sender takes no part
+     * @param applicationVersion the version that the sender's application declares
+     * @param difference what this leader or an earlier one has found about the sender's present state
+     */
+    record ChecksumsResponse(
+            long firstIndex,
+            long lastIndex,
+            Bytes checksums,
+            int applicationVersion,
+            @Nullable ReplicaDifference difference)
+            implements Message {
+        /** The number of checksums. */
+        public int runs() {
+            return checksums.length() / Long.BYTES;
+        }
+
+        /** The checksum of a run, counted from 0. */
+        public long checksum(int run) {
+            return checksums.longAt(run * Long.BYTES);
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.onChecksumsResponse(this);
+        }
+    }
+
     /** One method for each kind of message, so that a new kind does not compile until every reader handles it. */
     interface Visitor<R> {
         R onRequestPreVote(RequestPreVote message);
@@ -488,5 +537,15 @@ public sealed interface Message {
         R onJoin(Join message);
 
         R onRemoved(Removed message);
+
+        /** Throws by default, for visitors that are older than the message. The node then compares no checksums. */
+        default R onRequestChecksums(RequestChecksums message) {
+            throw new UnsupportedOperationException(getClass().getName() + " must implement onRequestChecksums");
+        }
+
+        /** Throws by default, like {@link #onRequestChecksums}. */
+        default R onChecksumsResponse(ChecksumsResponse message) {
+            throw new UnsupportedOperationException(getClass().getName() + " must implement onChecksumsResponse");
+        }
     }
 }

@@ -4,6 +4,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -38,8 +39,9 @@ public final class RaftCore {
      * @param id the member
      * @param matchIndex the last entry that is known to be durable there
      * @param silentNanos nanoseconds since its last response
+     * @param levels those that it supports, if it has reported higher ones than the cluster uses
      */
-    public record Replica(NodeId id, long matchIndex, long silentNanos) {}
+    public record Replica(NodeId id, long matchIndex, long silentNanos, Levels levels) {}
 
     private final Server server;
     private Role role;

@@ -305,6 +305,16 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
     }
 
     @Override
+    public final Role onRequestChecksums(Message.RequestChecksums message) {
+        return this;
+    }
+
+    @Override
+    public final Role onChecksumsResponse(Message.ChecksumsResponse message) {
+        return this;
+    }
+
+    @Override
     public final Role onFetchSnapshot(Message.FetchSnapshot message) {
         return this;
     }

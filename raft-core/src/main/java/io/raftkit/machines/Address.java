@@ -42,11 +42,16 @@ public record Address(Bytes header) {
 
     /** The address in front of a message; null if it has none. */
     public static @Nullable Address in(Bytes message) {
+        int length = lengthIn(message);
+        return length == 0 ? null : new Address(message.slice(0, length));
+    }
+
+    /** The number of bytes of the address in front of a message; 0 if it has none. */
+    public static int lengthIn(Bytes message) {
         if (message.length() < NAME || message.longAt(0) != MARK) {
-            return null;
+            return 0;
         }
-        int length = NAME + (message.at(Long.BYTES) & 0xFF);
-        return new Address(message.slice(0, Math.min(length, message.length())));
+        return Math.min(NAME + (message.at(Long.BYTES) & 0xFF), message.length());
     }
 
     public String name() {
@@ -69,9 +74,14 @@ public record Address(Bytes header) {
         return join(Bytes.wrap(new byte[] {REFUSED}), Bytes.utf8(reason));
     }
 
+    /** Whether the answer to a command with an address holds a result, and not the reason for a refusal. */
+    public static boolean isApplied(Bytes answer) {
+        return !answer.isEmpty() && answer.at(0) == APPLIED;
+    }
+
     /** The result of a command that was sent to this address. */
     public Bytes result(Bytes answer) {
-        if (answer.isEmpty() || answer.at(0) != APPLIED) {
+        if (!isApplied(answer)) {
             throw new InvalidRequestException(
                     answer.isEmpty()
                             ? "the cluster has no state machines with names"

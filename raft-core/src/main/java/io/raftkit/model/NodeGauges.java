@@ -12,9 +12,21 @@ import java.util.Optional;
  * @param peers the other members, and whether this node is connected to them
  * @param sessions the number of open sessions of clients, in the whole cluster
  * @param isDiskFull whether the disk of the log is full
+ * @param differences whether this node was found to differ from other members and, while it leads, which of them were
  */
 public record NodeGauges(
-        List<Follower> followers, List<Queue> queues, List<Peer> peers, int sessions, boolean isDiskFull) {
+        List<Follower> followers,
+        List<Queue> queues,
+        List<Peer> peers,
+        int sessions,
+        boolean isDiskFull,
+        List<ReplicaDifference> differences) {
+    /** The gauges of a node that knows of no difference. */
+    public NodeGauges(
+            List<Follower> followers, List<Queue> queues, List<Peer> peers, int sessions, boolean isDiskFull) {
+        this(followers, queues, peers, sessions, isDiskFull, List.of());
+    }
+
     /**
      * Another member, as its leader knows it. A new leader counts from the start of the log until the member answers.
      *

@@ -10,6 +10,7 @@ import java.time.Duration;
  * @param isReady whether the node takes part in its cluster and knows a leader, so that it can serve clients
  * @param withoutLeader the time since a leader was last known, or since the node was started; zero if one is known
  * @param reason what is wrong, in one sentence such as {@code n1 has known no leader for 12 s: n2 and n3 are not
- *     connected}; empty if nothing is. A node that is ready may have a problem as well, such as a full disk
+ *     connected}; empty if nothing is. A node that is ready may have a problem as well, such as a full disk or a
+ *     {@link ReplicaDifference}
  */
 public record NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader, String reason) {}

@@ -33,6 +33,8 @@ import java.time.Duration;
  * @param forwardProposals whether a follower forwards proposals to the leader or refuses them
  * @param maxClockDrift the fraction by which a clock may run too fast or too slow, from 0 to less than 1; lease reads
  *     rely on it
+ * @param compareReplicas whether this server keeps checksums of the results and events of its state machine and, while
+ *     it leads, compares them with those of the other members, to report each {@link ReplicaDifference}
  */
 public record RaftConfig(
         Duration electionTimeout,
@@ -55,7 +57,8 @@ public record RaftConfig(
         long snapshotWriteBytesPerSecond,
         long transferLogBytes,
         boolean forwardProposals,
-        double maxClockDrift) {
+        double maxClockDrift,
+        boolean compareReplicas) {
 
     /** Safe for a local network: elections after 1 to 2 s, heartbeats every 100 ms. */
     public static final RaftConfig DEFAULTS = builder().build();
@@ -87,6 +90,54 @@ public record RaftConfig(
         atLeast("snapshotWriteBytesPerSecond", snapshotWriteBytesPerSecond, 1);
         atLeast("transferLogBytes", transferLogBytes, 0);
         require(maxClockDrift >= 0 && maxClockDrift < 1, "maxClockDrift", maxClockDrift, "from 0 to less than 1");
+    }
+
+    /** Settings with which replicas are compared. */
+    public RaftConfig(
+            Duration electionTimeout,
+            Duration heartbeatInterval,
+            Duration requestTimeout,
+            int maxCommandBytes,
+            int maxBatchBytes,
+            int maxInFlightMessages,
+            long maxInFlightBytes,
+            long maxUncommittedBytes,
+            long maxPendingBytes,
+            long logTailBytes,
+            long snapshotEntries,
+            long snapshotLogBytes,
+            long trailingEntries,
+            long trailingBytes,
+            int snapshotChunkBytes,
+            long snapshotWindowBytes,
+            long snapshotSendBytesPerSecond,
+            long snapshotWriteBytesPerSecond,
+            long transferLogBytes,
+            boolean forwardProposals,
+            double maxClockDrift) {
+        this(
+                electionTimeout,
+                heartbeatInterval,
+                requestTimeout,
+                maxCommandBytes,
+                maxBatchBytes,
+                maxInFlightMessages,
+                maxInFlightBytes,
+                maxUncommittedBytes,
+                maxPendingBytes,
+                logTailBytes,
+                snapshotEntries,
+                snapshotLogBytes,
+                trailingEntries,
+                trailingBytes,
+                snapshotChunkBytes,
+                snapshotWindowBytes,
+                snapshotSendBytesPerSecond,
+                snapshotWriteBytesPerSecond,
+                transferLogBytes,
+                forwardProposals,
+                maxClockDrift,
+                true);
     }
 
     /** These settings, with commands, batches of entries and pieces of snapshots of at most {@code bytes}. */
@@ -121,7 +172,8 @@ public record RaftConfig(
                 .snapshotWriteBytesPerSecond(snapshotWriteBytesPerSecond)
                 .transferLogBytes(transferLogBytes)
                 .forwardProposals(forwardProposals)
-                .maxClockDrift(maxClockDrift);
+                .maxClockDrift(maxClockDrift)
+                .compareReplicas(compareReplicas);
     }
 
     /** A builder with the default values. */
@@ -165,6 +217,7 @@ public record RaftConfig(
         private long transferLogBytes = 1024L * MIB;
         private boolean forwardProposals = true;
         private double maxClockDrift = 0.05;
+        private boolean compareReplicas = true;
 
         private Builder() {}
 
@@ -297,6 +350,12 @@ public record RaftConfig(
             return this;
         }
 
+        /** See {@link RaftConfig#compareReplicas()}; default true. */
+        public Builder compareReplicas(boolean value) {
+            compareReplicas = value;
+            return this;
+        }
+
         /**
          * Creates the settings.
          *
@@ -325,7 +384,8 @@ public record RaftConfig(
                     snapshotWriteBytesPerSecond,
                     transferLogBytes,
                     forwardProposals,
-                    maxClockDrift);
+                    maxClockDrift,
+                    compareReplicas);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeGauges.Peer;
 import io.raftkit.model.NodeGauges.Queue;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.NodeScope;
@@ -33,6 +34,7 @@ final class Gauges {
     private final Peers peers;
     private final ReplicatedState state;
     private final Availability availability;
+    private final ReplicaComparison comparison;
     private final LogGrowth growth = new LogGrowth();
     private volatile List<Follower> followers = List.of();
     private volatile long uncommittedBytes;
@@ -45,7 +47,8 @@ final class Gauges {
             PendingReads reads,
             Peers peers,
             ReplicatedState state,
-            Availability availability) {
+            Availability availability,
+            ReplicaComparison comparison) {
         this.config = settings.config();
         this.inbox = inbox;
         this.proposals = proposals;
@@ -53,6 +56,7 @@ final class Gauges {
         this.peers = peers;
         this.state = state;
         this.availability = availability;
+        this.comparison = comparison;
     }
 
     /** Notes entries that are appended to the log, on the raft loop. */
@@ -101,7 +105,8 @@ final class Gauges {
                 List.copyOf(queues),
                 List.copyOf(connected),
                 state.sessionCount(),
-                availability.isDiskFull());
+                availability.isDiskFull(),
+                comparison.differences());
     }
 
     private static Queue queue(String name, long bytes, long maxBytes) {

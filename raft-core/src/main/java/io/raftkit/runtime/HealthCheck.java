@@ -3,7 +3,9 @@ package io.raftkit.runtime;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
@@ -12,6 +14,8 @@ import io.raftkit.runtime.node.Peers;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out whether a node can serve clients, and why not. */
@@ -22,14 +26,22 @@ final class HealthCheck {
     private final Availability availability;
     private final Applier applier;
     private final Peers peers;
+    private final ReplicaComparison comparison;
 
     @Inject
-    HealthCheck(NodeSettings settings, Lifecycle lifecycle, Availability availability, Applier applier, Peers peers) {
+    HealthCheck(
+            NodeSettings settings,
+            Lifecycle lifecycle,
+            Availability availability,
+            Applier applier,
+            Peers peers,
+            ReplicaComparison comparison) {
         this.settings = settings;
         this.lifecycle = lifecycle;
         this.availability = availability;
         this.applier = applier;
         this.peers = peers;
+        this.comparison = comparison;
     }
 
     /** From any thread. */
@@ -43,15 +55,14 @@ final class HealthCheck {
                     String.valueOf(lifecycle.stopped().getMessage()));
         }
         String obstacle = obstacle(status, withoutLeader);
-        return obstacle != null
-                ? new NodeHealth(true, false, withoutLeader, obstacle)
-                : new NodeHealth(
-                        true,
-                        true,
-                        withoutLeader,
-                        availability.isDiskFull()
-                                ? settings + " has no disk space for its log: while it leads, it refuses commands"
-                                : "");
+        String problem = obstacle == null && availability.isDiskFull()
+                ? settings + " has no disk space for its log: while it leads, it refuses commands"
+                : obstacle;
+        Stream<String> differences = comparison.differences().stream()
+                .map(ReplicaDifference::description)
+                .distinct();
+        String reason = Stream.concat(Stream.ofNullable(problem), differences).collect(Collectors.joining("; "));
+        return new NodeHealth(true, obstacle == null, withoutLeader, reason);
     }
 
     /** Why the node cannot serve clients; null if it can. */

@@ -5,6 +5,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
+import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
@@ -20,8 +21,8 @@ import jakarta.inject.Inject;
 import java.util.stream.Stream;
 
 /**
- * Receives what other servers send. Requests of their clients and pieces of snapshots go to the parts of this node that
- * handle them, all other messages to the Raft core.
+ * Receives what other servers send. Requests of their clients, pieces of snapshots and checksums go to the parts of
+ * this node that handle them, all other messages to the Raft core.
  */
 @NodeScope
 final class MessageDispatcher implements Transport.Receiver {
@@ -34,6 +35,7 @@ final class MessageDispatcher implements Transport.Receiver {
     private final SnapshotSender snapshotSender;
     private final SnapshotReceiver snapshotReceiver;
     private final JoinRequests joins;
+    private final ReplicaComparison comparison;
 
     @Inject
     MessageDispatcher(
@@ -45,7 +47,8 @@ final class MessageDispatcher implements Transport.Receiver {
             PendingChanges changes,
             SnapshotSender snapshotSender,
             SnapshotReceiver snapshotReceiver,
-            JoinRequests joins) {
+            JoinRequests joins,
+            ReplicaComparison comparison) {
         this.peers = peers;
         this.lifecycle = lifecycle;
         this.inbox = inbox;
@@ -55,6 +58,7 @@ final class MessageDispatcher implements Transport.Receiver {
         this.snapshotSender = snapshotSender;
         this.snapshotReceiver = snapshotReceiver;
         this.joins = joins;
+        this.comparison = comparison;
     }
 
     @Override
@@ -84,6 +88,10 @@ final class MessageDispatcher implements Transport.Receiver {
             snapshotSender.onRequest(from, request);
         } else if (message instanceof Message.SnapshotPiece piece) {
             snapshotReceiver.onPiece(from, piece);
+        } else if (message instanceof Message.RequestChecksums request) {
+            comparison.onRequest(from, request);
+        } else if (message instanceof Message.ChecksumsResponse response) {
+            comparison.onResponse(from, response);
         } else {
             inbox.offer(new Input.Receive(from, message));
         }
@@ -96,7 +104,9 @@ final class MessageDispatcher implements Transport.Receiver {
     private static boolean isForMembersOnly(Message message) {
         return message instanceof Message.ForwardProposals
                 || message instanceof Message.ReadIndex
-                || message instanceof Message.FetchSnapshot;
+                || message instanceof Message.FetchSnapshot
+                || message instanceof Message.RequestChecksums
+                || message instanceof Message.ChecksumsResponse;
     }
 
     /** Answers as if this node were not the leader, so that the clients of a removed member need not wait. */
@@ -115,6 +125,7 @@ final class MessageDispatcher implements Transport.Receiver {
     @Override
     public void disconnected(NodeId peer) {
         inbox.offer(new Input.Disconnected(peer));
+        comparison.disconnected(peer);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.ApplyLag;
+import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
@@ -54,6 +55,7 @@ final class RaftLoop implements Effect.Visitor {
     private final JoinRequests joins;
     private final SessionExpiry sessionExpiry;
     private final Gauges gauges;
+    private final ReplicaComparison comparison;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventReporter reporter;
@@ -86,6 +88,7 @@ final class RaftLoop implements Effect.Visitor {
             JoinRequests joins,
             SessionExpiry sessionExpiry,
             Gauges gauges,
+            ReplicaComparison comparison,
             Lifecycle lifecycle,
             Measurements measurements,
             EventReporter reporter,
@@ -106,6 +109,7 @@ final class RaftLoop implements Effect.Visitor {
         this.joins = joins;
         this.sessionExpiry = sessionExpiry;
         this.gauges = gauges;
+        this.comparison = comparison;
         this.lifecycle = lifecycle;
         this.measurements = measurements;
         this.reporter = reporter;
@@ -126,6 +130,7 @@ final class RaftLoop implements Effect.Visitor {
             step(input);
             if (input instanceof Input.Tick) {
                 gauges.measure(core, raft.nanoTime());
+                comparison.tick(core, raft.nanoTime());
             }
             if (input instanceof Input.Receive received) {
                 acknowledged(received);

@@ -4,6 +4,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotProgress;
 import java.util.List;
@@ -74,6 +75,12 @@ public interface NodeListener {
 
     /** A server has sent an invalid message, which is ignored: it may be faulty or misconfigured. */
     default void suspicious(NodeId from, String what) {}
+
+    /**
+     * A member's state machine has given other results or events than those of other members. Called once on the leader
+     * that finds it, and once on that member. Both go on as before.
+     */
+    default void replicaDiffers(ReplicaDifference difference) {}
 
     /** The node has failed and stopped. Close it, and start it again once the cause is removed. */
     default void failed(Throwable cause) {}

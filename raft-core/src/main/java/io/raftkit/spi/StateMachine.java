@@ -71,6 +71,16 @@ public interface StateMachine {
     }
 
     /**
+     * The part of a result that must be equal on all servers; by default all of it. The leader compares checksums of
+     * these parts, see {@code RaftConfig.compareReplicas}. Leave out what may legitimately differ, such as the text of
+     * a refusal, and keep what says that the command was refused. Called after each {@link #apply}, so it must be
+     * cheap. A wrapper passes the call on.
+     */
+    default Bytes comparedPart(Bytes command, Bytes result) {
+        return result;
+    }
+
+    /**
      * Whether a command has passed {@link #check}. All nodes agree on whether it has, but each compares the version with
      * its own. So use this only to choose how to read a command, never for its effect.
      */

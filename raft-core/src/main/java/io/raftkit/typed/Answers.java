@@ -25,6 +25,11 @@ final class Answers {
         return answer(REFUSED, Bytes.utf8(reason));
     }
 
+    /** An answer without the reason for a refusal, whose words differ between versions. */
+    static Bytes withoutReason(Bytes answer) {
+        return answer.isEmpty() || answer.at(0) == DONE ? answer : answer.slice(0, 1);
+    }
+
     private static Bytes answer(byte status, Bytes content) {
         byte[] encoded = new byte[1 + content.length()];
         encoded[0] = status;

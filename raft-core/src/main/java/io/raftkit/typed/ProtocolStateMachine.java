@@ -68,6 +68,11 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine {
     }
 
     @Override
+    public Bytes comparedPart(Bytes command, Bytes result) {
+        return Answers.withoutReason(result);
+    }
+
+    @Override
     public Capture capture() {
         return machine.capture();
     }

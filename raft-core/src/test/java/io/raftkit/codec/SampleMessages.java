@@ -14,6 +14,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.RequestId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
@@ -54,7 +55,11 @@ final class SampleMessages {
                         new Member(N1, "host1:7000", INCARNATION), Levels.NONE, Bytes.utf8("proof"), "why not", false),
                 new Message.Join(new Member(N1, "host1:7000", INCARNATION), new Levels(1, 7), Bytes.EMPTY, "", true),
                 new Message.Removed(0),
-                new Message.Removed(MAX));
+                new Message.Removed(MAX),
+                new Message.RequestChecksums(257, MAX, null),
+                new Message.RequestChecksums(1, 0, new ReplicaDifference(N1, 257, 512, "n1 differs")),
+                new Message.ChecksumsResponse(257, 512, Bytes.utf8("checksum"), 7, null),
+                new Message.ChecksumsResponse(1, 0, Bytes.EMPTY, 0, new ReplicaDifference(N1, 1, MAX, "n1 differs")));
     }
 
     private static List<Message> elections() {

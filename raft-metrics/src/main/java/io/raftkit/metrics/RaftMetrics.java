@@ -13,6 +13,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeGauges.Follower;
 import io.raftkit.model.NodeGauges.Queue;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.ServerRole;
 import io.raftkit.spi.NodeObserver;
 import java.util.ArrayList;
@@ -86,6 +87,7 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
         meters.add(gauge(
                 to, "disk.full", null, Tags.empty(), () -> is(node.gauges().isDiskFull())));
         meters.add(gauge(to, "sessions", null, Tags.empty(), () -> node.gauges().sessions()));
+        meters.add(difference(to, node.id()));
         meters.add(index(to, "last", () -> node.status().lastIndex()));
         meters.add(index(to, "committed", () -> node.status().commitIndex()));
         meters.add(index(to, "applied", () -> node.status().lastApplied()));
@@ -132,6 +134,7 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
                 peer,
                 () -> is(node.gauges().peers().stream()
                         .anyMatch(each -> each.id().equals(id) && each.isConnected()))));
+        added.add(difference(to, id));
         added.add(gauge(to, "follower.lag.entries", "entries", peer, () -> lag(id, Follower::missingEntries)));
         added.add(gauge(to, "follower.lag.bytes", "bytes", peer, () -> lag(id, Follower::missingBytes)));
         added.add(gauge(
@@ -141,6 +144,20 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
                 peer,
                 () -> lag(id, each -> each.behind().toNanos() / NANOS_PER_SECOND)));
         return added;
+    }
+
+    /** The first entry of the run in which a member differs from others; 0 if this node knows of none. */
+    private Meter difference(MeterRegistry to, NodeId id) {
+        return gauge(
+                to,
+                "difference.index",
+                null,
+                Tags.of("server", id.value()),
+                () -> node.gauges().differences().stream()
+                        .filter(each -> each.node().equals(id))
+                        .mapToLong(ReplicaDifference::firstIndex)
+                        .findAny()
+                        .orElse(0));
     }
 
     /** A follower's lag; 0 if this node does not lead. */

@@ -12,6 +12,8 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.RequestId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.checksum.ReplicaComparison;
+import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
@@ -56,6 +58,8 @@ public final class Applier {
     private final ReplicatedState state;
     private final SessionExpiry sessionExpiry;
     private final EventFeed events;
+    private final RunChecksums checksums;
+    private final ReplicaComparison comparison;
     private final SnapshotReader snapshots;
     private final PendingProposals proposals;
     private final PendingReads reads;
@@ -97,6 +101,8 @@ public final class Applier {
             ReplicatedState state,
             SessionExpiry sessionExpiry,
             EventFeed events,
+            RunChecksums checksums,
+            ReplicaComparison comparison,
             SnapshotReader snapshots,
             PendingProposals proposals,
             PendingReads reads,
@@ -112,6 +118,8 @@ public final class Applier {
         this.state = state;
         this.sessionExpiry = sessionExpiry;
         this.events = events;
+        this.checksums = checksums;
+        this.comparison = comparison;
         this.snapshots = snapshots;
         this.proposals = proposals;
         this.reads = reads;
@@ -247,6 +255,7 @@ public final class Applier {
             configuration = Configuration.decode(entry.payload());
             configurationIndex = entry.index();
         }
+        checksums.applied(entry.index());
         lastTerm = entry.term();
         lastTimestamp = entry.timestamp();
         lastApplied = entry.index();
@@ -371,6 +380,7 @@ public final class Applier {
         proposals.skippedTo(lastApplied);
         reads.applied(lastApplied);
         events.restored(lastApplied);
+        comparison.restored(lastApplied);
         sessionExpiry.applied(proposals::propose);
         committer.restored(snapshot);
         schedule();

@@ -4,6 +4,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotProgress;
@@ -141,6 +142,16 @@ public final class EventReporter {
                 member,
                 now);
         callListener(() -> listener.memberLostData(member, now));
+    }
+
+    /** Reports the members that one comparison has named. They share a description. */
+    public void replicasDiffer(List<ReplicaDifference> differences) {
+        LOG.error(
+                "{}: {}. The state machine is not deterministic, or the members run different code without declaring an"
+                        + " applicationVersion. All nodes go on: mend the cause, then replace the data of the wrong one",
+                settings,
+                differences.get(0).description());
+        differences.forEach(difference -> callListener(() -> listener.replicaDiffers(difference)));
     }
 
     /** Reports an invalid message, which was ignored. */

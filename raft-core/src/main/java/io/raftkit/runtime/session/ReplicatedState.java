@@ -10,6 +10,7 @@ import io.raftkit.model.Proposal;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.session.SessionRequest;
@@ -24,6 +25,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +37,22 @@ public final class ReplicatedState {
     private final ApplicationState application;
     private final StateMachine machine;
     private final EventFeed events;
+    private final RunChecksums checksums;
+    private final Consumer<Bytes> publisher;
     private SessionTable sessions = new SessionTable();
 
-    @Inject
+    /** A state that is not compared with that of other members. */
     public ReplicatedState(ApplicationState application, EventFeed events) {
+        this(application, events, new RunChecksums(false));
+    }
+
+    @Inject
+    ReplicatedState(ApplicationState application, EventFeed events, RunChecksums checksums) {
         this.application = application;
         this.machine = application.machine();
         this.events = events;
+        this.checksums = checksums;
+        this.publisher = events.publisher().andThen(checksums::addEvent);
     }
 
     /**
@@ -84,13 +95,15 @@ public final class ReplicatedState {
                 entry.timestamp(),
                 session,
                 levels.application(),
-                events.publisher(),
+                publisher,
                 levels.features(),
                 checked);
     }
 
     private Bytes apply(ApplyContext context, Bytes command) {
-        return Objects.requireNonNull(machine.apply(context, command), "StateMachine.apply returned null");
+        Bytes result = Objects.requireNonNull(machine.apply(context, command), "StateMachine.apply returned null");
+        checksums.addResult(machine, command, result); // not a session's answer, which may be another version's
+        return result;
     }
 
     /** The number of open sessions. From any thread: then, it may be slightly out of date. */

@@ -136,6 +136,11 @@ public final class Commands {
                 : Optional.empty();
     }
 
+    /** A result without the reason for a refusal, which may quote an exception of the JVM. */
+    static Bytes withoutReason(Bytes result) {
+        return !result.isEmpty() && result.at(0) == REFUSED ? result.slice(0, 1) : result;
+    }
+
     static Bytes refused(String reason) {
         byte[] text = reason.getBytes(UTF_8);
         return Bytes.wrap(

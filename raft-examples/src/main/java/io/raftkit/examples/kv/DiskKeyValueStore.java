@@ -116,6 +116,11 @@ public final class DiskKeyValueStore extends MapDbStateMachine {
     }
 
     @Override
+    public Bytes comparedPart(Bytes command, Bytes result) {
+        return Commands.withoutReason(result);
+    }
+
+    @Override
     public Bytes query(Bytes query) {
         return Interpreter.query(query, contents);
     }

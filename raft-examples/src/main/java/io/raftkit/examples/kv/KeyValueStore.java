@@ -66,6 +66,11 @@ public final class KeyValueStore implements StateMachine {
     }
 
     @Override
+    public Bytes comparedPart(Bytes command, Bytes result) {
+        return Commands.withoutReason(result);
+    }
+
+    @Override
     public Bytes query(Bytes query) {
         return Interpreter.query(query, state);
     }

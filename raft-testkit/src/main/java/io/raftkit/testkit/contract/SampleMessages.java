@@ -13,6 +13,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.RequestId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
@@ -31,6 +32,7 @@ final class SampleMessages {
     private static final ClusterId CLUSTER = new ClusterId(new UUID(-3, 4));
     private static final LogId PLACE = new LogId(41, MAX - 7);
     private static final Member MEMBER = new Member(NODE, "[::1]:65535", LIFE, Suffrage.LEARNER, 3);
+    private static final ReplicaDifference DIFFERENCE = new ReplicaDifference(MEMBER.id(), 257, 300, "it differs");
     private static final Configuration CONFIGURATION = new Configuration(
             CLUSTER,
             List.of(MEMBER, new Member(NodeId.of("n2"), "host2:7000", LIFE)),
@@ -120,6 +122,10 @@ final class SampleMessages {
                 new Message.Introduce(LIFE, CLUSTER, 82, 83),
                 new Message.IntroduceResponse(CONFIGURATION, 80, 84),
                 new Message.Join(MEMBER, new Levels(1, 2), Bytes.utf8("proof"), "refusal", true),
-                new Message.Removed(81));
+                new Message.Removed(81),
+                new Message.RequestChecksums(257, 600, null),
+                new Message.RequestChecksums(1, 0, DIFFERENCE),
+                new Message.ChecksumsResponse(257, 512, Bytes.utf8("checksum"), 3, null),
+                new Message.ChecksumsResponse(1, 0, Bytes.EMPTY, 4, DIFFERENCE));
     }
 }

@@ -122,6 +122,16 @@ final class MessageFormatter implements Message.Visitor<String> {
     }
 
     @Override
+    public String onRequestChecksums(Message.RequestChecksums message) {
+        return "RequestChecksums " + message.firstIndex() + ".." + message.lastIndex();
+    }
+
+    @Override
+    public String onChecksumsResponse(Message.ChecksumsResponse message) {
+        return "ChecksumsResponse " + message.firstIndex() + ".." + message.lastIndex();
+    }
+
+    @Override
     public String onForwardProposals(Message.ForwardProposals message) {
         return "ForwardProposals "
                 + Stream.concat(

@@ -74,6 +74,37 @@ class CanaryTest {
         assertThat(found).contains("Equal States");
     }
 
+    @Test
+    void theNodesThemselvesFindANondeterministicStateMachine() {
+        String found = firstFinding(seed -> Simulation.of(seed)
+                .nodes(3)
+                .stateMachine(NondeterministicMachine::new)
+                .oracles(OracleSelection::reportsChecksums));
+
+        assertThat(found).contains("property: Equal Checksums", "in the results or events of entries");
+    }
+
+    /** No other oracle looks at events. */
+    @Test
+    void aStateMachineWhoseReplicasDifferOnlyInTheirEventsIsFound() {
+        String found = firstFinding(seed -> Simulation.of(seed).nodes(3).stateMachine(TalkativeMachine::new));
+
+        assertThat(found).contains("property: Equal Checksums");
+    }
+
+    private static final class TalkativeMachine extends NondeterministicMachine {
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            context.publish(super.apply(context, command));
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return Bytes.EMPTY;
+        }
+    }
+
     /** Its results are always the same. */
     @Test
     void aStateMachineWhoseReplicasDifferOnlyInTheirAnswersIsFound() {

@@ -5,6 +5,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SnapshotPolicy;
@@ -194,6 +195,11 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
     @Override
     public void removed() {
         cluster.observers().removed(view);
+    }
+
+    @Override
+    public void replicaDiffers(ReplicaDifference difference) {
+        cluster.observers().replicaDiffers(view, difference);
     }
 
     @Override

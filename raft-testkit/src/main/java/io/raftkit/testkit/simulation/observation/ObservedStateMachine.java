@@ -70,6 +70,11 @@ public class ObservedStateMachine implements StateMachine {
     }
 
     @Override
+    public Bytes comparedPart(Bytes command, Bytes result) {
+        return numbered(number(result), machine.comparedPart(content(command), content(result)));
+    }
+
+    @Override
     public void sessionEnded(ApplyContext context, long session) {
         machine.sessionEnded(context, session);
     }

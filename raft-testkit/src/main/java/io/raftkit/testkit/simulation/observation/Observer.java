@@ -4,6 +4,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.spi.LogWrite;
 
 /** Receives all events of a simulated cluster at the moment they happen. */
@@ -43,6 +44,9 @@ public interface Observer {
 
     /** The cluster informed the node that it is no longer a member. */
     default void removed(NodeView node) {}
+
+    /** The node reported that the checksums of a member differ from those of others. */
+    default void replicaDiffers(NodeView node, ReplicaDifference difference) {}
 
     /** The node crashed or stopped. */
     default void ended(NodeView node) {}

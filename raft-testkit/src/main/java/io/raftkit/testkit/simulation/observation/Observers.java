@@ -4,6 +4,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ReplicaDifference;
 import io.raftkit.spi.LogWrite;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,11 @@ public final class Observers implements Observer {
     @Override
     public void removed(NodeView node) {
         notifyEach(observer -> observer.removed(node));
+    }
+
+    @Override
+    public void replicaDiffers(NodeView node, ReplicaDifference difference) {
+        notifyEach(observer -> observer.replicaDiffers(node, difference));
     }
 
     @Override

@@ -48,6 +48,7 @@ public final class Oracles {
                 new DurableBeforeSent(),
                 new NoVoteAfterDataLoss(),
                 new StateMachineDeterminism(),
+                new EqualChecksums(),
                 new ExactlyOnce(committedLog),
                 new SessionsOutliveSilence(committedLog, drift, now),
                 new StateBehindLog(),

@@ -15,4 +15,9 @@ public final class OracleSelection {
                 || oracle instanceof CommittedIsDurable
                 || oracle instanceof TermNeverDecreases);
     }
+
+    /** Whether an oracle only passes on what the nodes themselves report about their checksums. */
+    public static boolean reportsChecksums(Observer oracle) {
+        return oracle instanceof EqualChecksums;
+    }
 }

@@ -1,0 +1,219 @@
+package io.raftkit.runtime.checksum;
+
+import static io.raftkit.runtime.checksum.RunChecksums.RUN;
+import static io.raftkit.runtime.checksum.RunChecksums.UNKNOWN;
+import static io.raftkit.runtime.checksum.RunChecksums.startOfRun;
+
+import io.raftkit.consensus.Message.ChecksumsResponse;
+import io.raftkit.consensus.Message.RequestChecksums;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import io.raftkit.runtime.node.NodeSettings;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of the comparison, on the apply loop. In each round it asks each follower for the checksums that it
+ * has not compared yet, so lost messages and lagging followers only delay it. After a {@link Mismatch}, it asks all
+ * followers for that run alone, until it can name the minority.
+ *
+ * <p>A member that was named is not compared again: it would differ in most later runs. If that is the leader, it
+ * compares nobody.
+ */
+final class LeaderComparison {
+    /** How long a mismatch waits for members that lag or are down, if it has no majority without them. */
+    private static final int MAX_ROUNDS_OF_MISMATCH = 20;
+
+    /** The rest of the node. */
+    interface Host {
+        void ask(NodeId follower, RequestChecksums request);
+
+        /** Reports a verdict, which may name this node. */
+        void found(List<ReplicaDifference> verdict);
+
+        /** Whether this node was named. */
+        boolean differs();
+    }
+
+    /** Whether a follower can be asked. */
+    enum Reach {
+        /** It does not know the messages. */
+        NEVER,
+        /** It is silent, and may return with an older version. */
+        LATER,
+        NOW
+    }
+
+    private static final class Follower {
+        Reach reach = Reach.NEVER;
+        long comparedTo;
+
+        @Nullable
+        ReplicaDifference difference;
+
+        /** Whether the follower has confirmed its difference. From then on, it decides when that ends. */
+        boolean isTold;
+    }
+
+    private final NodeSettings settings;
+    private final RunChecksums own;
+    private final Host host;
+    private final Map<NodeId, Follower> followers = new LinkedHashMap<>();
+
+    private long appliedAtLastRound;
+
+    /** The last entry that this round compares. */
+    private long target;
+
+    private @Nullable Mismatch mismatch;
+    private int roundsOfMismatch;
+
+    LeaderComparison(NodeSettings settings, RunChecksums own, Host host) {
+        this.settings = settings;
+        this.own = own;
+        this.host = host;
+    }
+
+    /** The differences of followers. */
+    List<ReplicaDifference> differences() {
+        return followers.values().stream()
+                .map(follower -> follower.difference)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** Compares a follower from the beginning again: it may have restarted, and applied the same entries anew. */
+    void repeat(NodeId id) {
+        Follower follower = followers.get(id);
+        if (follower != null) {
+            follower.comparedTo = 0;
+        }
+    }
+
+    /** Begins a round with the present followers; there are none if this node does not lead. */
+    void round(Map<NodeId, Reach> present) {
+        followers.keySet().retainAll(present.keySet());
+        present.forEach((id, reach) -> followers.computeIfAbsent(id, any -> new Follower()).reach = reach);
+
+        // Under load, only complete runs: the checksums of single entries are soon forgotten. Otherwise also the open
+        // run, up to an entry that the followers have had a round to apply.
+        long applied = own.lastApplied();
+        target = applied - appliedAtLastRound >= RUN ? startOfRun(applied + 1) - 1 : appliedAtLastRound;
+        appliedAtLastRound = applied;
+
+        Mismatch open = mismatch;
+        if (open != null) {
+            boolean hasGrownWhole = open.lastIndex % RUN != 0 && applied >= open.firstIndex + RUN - 1;
+            if (followers.isEmpty() || hasGrownWhole) {
+                mismatch = null; // it is found again in the complete run, which all members keep for longer
+            } else if (++roundsOfMismatch >= MAX_ROUNDS_OF_MISMATCH) {
+                decide(open);
+            }
+        }
+        followers.forEach(this::ask);
+    }
+
+    private void ask(NodeId id, Follower follower) {
+        if (follower.reach != Reach.NOW) {
+            return;
+        }
+        if (follower.difference != null) {
+            host.ask(id, new RequestChecksums(1, 0, follower.isTold ? null : follower.difference));
+        } else if (mismatch != null) {
+            if (!mismatch.hasAnswerOf(id)) {
+                host.ask(id, new RequestChecksums(mismatch.firstIndex, mismatch.lastIndex, null));
+            }
+        } else if (follower.comparedTo < target) {
+            // Possibly no entries: the answer still says whether an earlier leader has named the follower.
+            long first = Math.max(startOfRun(follower.comparedTo + 1), own.firstKnown());
+            host.ask(id, new RequestChecksums(first, target, null));
+        }
+    }
+
+    void onResponse(NodeId from, ChecksumsResponse response) {
+        Follower follower = followers.get(from);
+        if (follower == null) {
+            return;
+        }
+        if (response.difference() != null) {
+            follower.difference = response.difference();
+            follower.isTold = true;
+        } else if (follower.difference != null) {
+            if (follower.isTold) { // it has restarted or restored a snapshot since
+                follower.difference = null;
+                follower.isTold = false;
+                follower.comparedTo = 0;
+            }
+        } else if (mismatch != null) {
+            collect(mismatch, from, response);
+        } else {
+            compare(from, follower, response);
+        }
+    }
+
+    /** The checksum of the response's run with this number; results of another application version may differ. */
+    private long checksum(ChecksumsResponse response, int run) {
+        boolean isComparable =
+                response.applicationVersion() == settings.levels().application() && run < response.runs();
+        return isComparable ? response.checksum(run) : UNKNOWN;
+    }
+
+    private void compare(NodeId from, Follower follower, ChecksumsResponse response) {
+        for (int run = 0; run < response.runs() && !host.differs(); run++) {
+            long last = Math.min(response.firstIndex() + (run + 1L) * RUN - 1, response.lastIndex());
+            long theirs = checksum(response, run);
+            long ours = own.at(last);
+            if (theirs != ours && theirs != UNKNOWN && ours != UNKNOWN) {
+                Mismatch found = new Mismatch(last);
+                found.add(settings.self(), ours);
+                found.add(from, theirs);
+                mismatch = found;
+                roundsOfMismatch = 0;
+                decideIfClear(found);
+                followers.forEach(this::ask);
+                return;
+            }
+        }
+        long reached = Math.min(response.lastIndex(), target);
+        if (reached > follower.comparedTo) {
+            follower.comparedTo = reached;
+            if (response.runs() == ReplicaComparison.MAX_RUNS) {
+                ask(from, follower); // it has more than fit into one message
+            }
+        }
+    }
+
+    private void collect(Mismatch open, NodeId from, ChecksumsResponse response) {
+        if (response.firstIndex() == open.firstIndex && response.lastIndex() == open.lastIndex) {
+            open.add(from, checksum(response, 0));
+            decideIfClear(open);
+        }
+    }
+
+    /** Decides if further answers are impossible, or cannot change the majority. */
+    private void decideIfClear(Mismatch open) {
+        long missing = followers.entrySet().stream()
+                .filter(each -> each.getValue().reach != Reach.NEVER && each.getValue().difference == null)
+                .filter(each -> !open.hasAnswerOf(each.getKey()))
+                .count();
+        if (missing == 0 || 2 * open.largestGroup().size() > followers.size() + 1) {
+            decide(open);
+        }
+    }
+
+    private void decide(Mismatch open) {
+        mismatch = null;
+        List<ReplicaDifference> verdict = open.verdict();
+        host.found(verdict);
+        for (ReplicaDifference difference : verdict) {
+            Follower follower = followers.get(difference.node());
+            if (follower != null && follower.difference == null) {
+                follower.difference = difference;
+                ask(difference.node(), follower);
+            }
+        }
+    }
+}

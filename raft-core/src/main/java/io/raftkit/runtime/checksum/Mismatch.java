@@ -1,0 +1,81 @@
+package io.raftkit.runtime.checksum;
+
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A run for which two members have different checksums. Collects those of the others, to find the minority. */
+final class Mismatch {
+    /** The most members that a description lists on each side, so that it fits into a line and a message. */
+    private static final int MAX_NAMES = 5;
+
+    final long firstIndex;
+    final long lastIndex;
+    private final Map<NodeId, Long> checksums = new TreeMap<>(Comparator.comparing(NodeId::value));
+
+    Mismatch(long lastIndex) {
+        this.firstIndex = RunChecksums.startOfRun(lastIndex);
+        this.lastIndex = lastIndex;
+    }
+
+    /** Notes a member's checksum, which may be unknown. */
+    void add(NodeId member, long checksum) {
+        checksums.putIfAbsent(member, checksum);
+    }
+
+    boolean hasAnswerOf(NodeId member) {
+        return checksums.containsKey(member);
+    }
+
+    /** The largest group of members with equal checksums; any one of them if there are several. */
+    List<NodeId> largestGroup() {
+        return compared().stream()
+                .max(Comparator.comparingInt(id -> Collections.frequency(checksums.values(), checksums.get(id))))
+                .map(checksums::get)
+                .map(common -> compared().stream()
+                        .filter(id -> common.equals(checksums.get(id)))
+                        .toList())
+                .orElse(List.of());
+    }
+
+    private List<NodeId> compared() {
+        return checksums.entrySet().stream()
+                .filter(each -> each.getValue() != RunChecksums.UNKNOWN)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Names the minority, or all that were compared if none of their checksums has a majority. */
+    List<ReplicaDifference> verdict() {
+        List<NodeId> compared = compared();
+        List<NodeId> majority = largestGroup();
+        String where = " in the results or events of entries " + firstIndex + " to " + lastIndex;
+        if (2 * majority.size() <= compared.size()) {
+            return name(compared, list(compared) + " differ" + where + ", and no majority shows which is right");
+        }
+        List<NodeId> minority =
+                compared.stream().filter(id -> !majority.contains(id)).toList();
+        String verb = minority.size() == 1 ? " differs from " : " differ from ";
+        return name(minority, list(minority) + verb + list(majority) + where);
+    }
+
+    private List<ReplicaDifference> name(List<NodeId> members, String description) {
+        return members.stream()
+                .map(id -> new ReplicaDifference(id, firstIndex, lastIndex, description))
+                .toList();
+    }
+
+    private static String list(List<NodeId> members) {
+        List<String> names = members.stream().map(NodeId::value).toList();
+        if (names.size() == 1) {
+            return names.get(0);
+        }
+        int shown = Math.min(names.size(), MAX_NAMES) - 1;
+        String rest = names.size() > MAX_NAMES ? (names.size() - shown) + " others" : names.get(shown);
+        return String.join(", ", names.subList(0, shown)) + " and " + rest;
+    }
+}

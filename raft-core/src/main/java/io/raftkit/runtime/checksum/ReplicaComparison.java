@@ -1,0 +1,225 @@
+package io.raftkit.runtime.checksum;
+
+import static io.raftkit.runtime.checksum.RunChecksums.RUN;
+
+import io.raftkit.consensus.Message.ChecksumsResponse;
+import io.raftkit.consensus.Message.RequestChecksums;
+import io.raftkit.consensus.RaftCore;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import io.raftkit.runtime.checksum.LeaderComparison.Reach;
+import io.raftkit.runtime.node.EventReporter;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the {@link RunChecksums} of the members (ADR 0031): answers the leader, and lets a {@link LeaderComparison}
+ * ask while this node leads. All of that runs on the apply loop, so that the checksums need no lock.
+ *
+ * <p>A node that was named keeps its difference until its state is replaced, and tells it to each later leader.
+ */
+@NodeScope
+public final class ReplicaComparison {
+    /** The most checksums in a message: 2 KiB, which fits into the smallest frame. */
+    static final int MAX_RUNS = 256;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);
+
+    private static final int HEARTBEATS_PER_ROUND = 5;
+
+    /** The most messages that wait for the apply loop. Further ones are dropped: the next round repeats them. */
+    private static final int MAX_WAITING = 64;
+
+    private final NodeSettings settings;
+    private final RunChecksums checksums;
+    private final Peers peers;
+    private final EventReporter reporter;
+    private final Lifecycle lifecycle;
+    private final EventLoop apply;
+    private final LeaderComparison asLeader;
+    private final long roundNanos;
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicBoolean isRoundWaiting = new AtomicBoolean();
+
+    /** When the last round was due. Used on the raft loop. */
+    private long roundAt;
+
+    private volatile Map<NodeId, Reach> followers = Map.of();
+    private volatile @Nullable ReplicaDifference own;
+    private volatile List<ReplicaDifference> ofFollowers = List.of();
+    private volatile boolean hasFailed;
+
+    @Inject
+    ReplicaComparison(
+            NodeSettings settings,
+            RunChecksums checksums,
+            Peers peers,
+            EventReporter reporter,
+            Lifecycle lifecycle,
+            NodeLoops loops) {
+        this.settings = settings;
+        this.checksums = checksums;
+        this.peers = peers;
+        this.reporter = reporter;
+        this.lifecycle = lifecycle;
+        this.apply = loops.apply();
+        this.asLeader = new LeaderComparison(settings, checksums, new Host());
+        this.roundNanos = settings.config().heartbeatInterval().toNanos() * HEARTBEATS_PER_ROUND;
+        this.roundAt = loops.raft().nanoTime();
+    }
+
+    /** The difference of this node and, while it leads, those of its followers. From any thread. */
+    public List<ReplicaDifference> differences() {
+        return Stream.concat(Stream.ofNullable(own), ofFollowers.stream()).toList();
+    }
+
+    /** Begins a round if one is due. On the raft loop, after each tick. */
+    public void tick(RaftCore core, long now) {
+        if (!takesPart() || now - roundAt < roundNanos) {
+            return;
+        }
+        roundAt = now;
+        List<RaftCore.Replica> replicas = core.followers();
+        if (replicas.isEmpty() && followers.isEmpty()) {
+            return;
+        }
+        int inUse = core.status(0).configuration().levels().features();
+        Map<NodeId, Reach> present = new LinkedHashMap<>();
+        replicas.forEach(replica -> present.put(replica.id(), reach(replica, inUse)));
+        followers = present;
+        if (isRoundWaiting.compareAndSet(false, true)) {
+            execute(() -> {
+                isRoundWaiting.set(false);
+                asLeader.round(followers);
+            });
+        }
+    }
+
+    private boolean takesPart() {
+        return settings.config().compareReplicas() && settings.levels().features() >= Levels.REVISED_RULES;
+    }
+
+    /** Older versions would log each request as unknown. */
+    private Reach reach(RaftCore.Replica follower, int featuresInUse) {
+        if (Math.max(featuresInUse, follower.levels().features()) < Levels.REVISED_RULES) {
+            return Reach.NEVER;
+        }
+        return follower.silentNanos() < roundNanos ? Reach.NOW : Reach.LATER;
+    }
+
+    /** Takes the leader's request. From any thread. */
+    public void onRequest(NodeId from, RequestChecksums request) {
+        offer(() -> {
+            ReplicaDifference told = request.difference();
+            if (told != null && own == null && told.node().equals(settings.self())) {
+                own = told;
+                reporter.replicasDiffer(List.of(told));
+            }
+            peers.send(from, answer(request));
+        });
+    }
+
+    private ChecksumsResponse answer(RequestChecksums request) {
+        int version = settings.levels().application();
+        long first = request.firstIndex();
+        long last = request.lastIndex();
+        if (own != null || last < first || !takesPart()) {
+            return new ChecksumsResponse(first, last, Bytes.EMPTY, version, own);
+        }
+        if (checksums.lastApplied() < last) {
+            last = Math.max(first, RunChecksums.startOfRun(checksums.lastApplied() + 1)) - 1; // only complete runs
+        }
+        last = first - 1 + Math.min(last - (first - 1), (long) MAX_RUNS * RUN);
+        ByteBuffer runs = ByteBuffer.allocate((int) ((last - first + RUN) / RUN) * Long.BYTES);
+        for (long end = first - 1 + RUN; runs.hasRemaining(); end += RUN) {
+            runs.putLong(checksums.at(Math.min(end, last)));
+        }
+        return new ChecksumsResponse(first, last, Bytes.wrap(runs.array()), version, null);
+    }
+
+    /** Takes a follower's response. From any thread. */
+    public void onResponse(NodeId from, ChecksumsResponse response) {
+        if (response.runs() <= MAX_RUNS) {
+            offer(() -> asLeader.onResponse(from, response));
+        }
+    }
+
+    /** Notes that the connection to a server was lost. From any thread. */
+    public void disconnected(NodeId peer) {
+        if (followers.containsKey(peer)) {
+            offer(() -> asLeader.repeat(peer));
+        }
+    }
+
+    /** The state is that after the entry at {@code index}, from a snapshot or from disk. On the apply loop. */
+    public void restored(long index) {
+        checksums.restored(index);
+        own = null;
+    }
+
+    private void offer(Runnable task) {
+        if (hasFailed) {
+            return;
+        }
+        if (waiting.incrementAndGet() > MAX_WAITING) {
+            waiting.decrementAndGet();
+            return;
+        }
+        execute(() -> {
+            waiting.decrementAndGet();
+            task.run();
+        });
+    }
+
+    /** An exception, as from a transport that does not know the messages, ends the comparison but not the node. */
+    private void execute(Runnable task) {
+        apply.execute(lifecycle.guard(() -> {
+            if (hasFailed) {
+                return;
+            }
+            try {
+                task.run();
+                ofFollowers = asLeader.differences();
+            } catch (RuntimeException e) {
+                hasFailed = true;
+                ofFollowers = List.of();
+                LOG.warn("{} no longer compares its results with those of other members", settings, e);
+            }
+        }));
+    }
+
+    private final class Host implements LeaderComparison.Host {
+        @Override
+        public void ask(NodeId follower, RequestChecksums request) {
+            peers.send(follower, request);
+        }
+
+        @Override
+        public void found(List<ReplicaDifference> verdict) {
+            verdict.stream().filter(each -> each.node().equals(settings.self())).forEach(each -> own = each);
+            reporter.replicasDiffer(verdict);
+        }
+
+        @Override
+        public boolean differs() {
+            return own != null;
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.raftkit.runtime.checksum;
+
+import io.raftkit.machines.Address;
+import io.raftkit.model.Bytes;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.StateMachine;
+import jakarta.inject.Inject;
+import java.util.Objects;
+import java.util.zip.CRC32C;
+
+/**
+ * Checksums of the results and events of the entries that this node has applied. The log is cut into runs at fixed
+ * indexes, and each run begins a new checksum, so nodes can compare a run wherever each of them began to apply. Used on
+ * the apply loop.
+ *
+ * <pre>
+ *   entries    1 .. 256 | 257 .. 300 .. 512 | 513 .. 768 | 769 .. 800
+ *                         snapshot ^                          applied ^
+ *   checksum   unknown    unknown             at(768)      at(800)
+ * </pre>
+ *
+ * <p>The length of a run and the arithmetic are part of the protocol: a change would be a false alarm in every upgrade.
+ */
+@NodeScope
+public final class RunChecksums {
+    /** Entries in a run. */
+    static final int RUN = 256;
+
+    /** The checksum of entries that this node has not applied, or has forgotten. No real one has this value. */
+    static final long UNKNOWN = 0;
+
+    private static final int KEPT_RUNS = 8192;
+    private static final int KEPT_ENTRIES = 1024;
+
+    /** Odd, so that a multiplication loses no bits: 2^64 divided by the golden ratio. */
+    private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
+
+    private final boolean isEnabled;
+    private final CRC32C crc = new CRC32C();
+
+    /** The checksums of the latest complete runs, in a ring. */
+    private final long[] runs;
+
+    /** For each of the latest entries, the checksum of its run up to it, in a ring. */
+    private final long[] entries;
+
+    /** The first entry of the first run that this node applies whole. */
+    private long firstWhole = 1;
+
+    private long lastApplied;
+    private long sum;
+
+    @Inject
+    RunChecksums(NodeSettings settings) {
+        this(settings.config().compareReplicas());
+    }
+
+    /** Creates checksums that stay unknown unless they are enabled. */
+    public RunChecksums(boolean isEnabled) {
+        this.isEnabled = isEnabled;
+        this.runs = new long[isEnabled ? KEPT_RUNS : 0];
+        this.entries = new long[isEnabled ? KEPT_ENTRIES : 0];
+    }
+
+    /** The first entry of the run that contains {@code index}. */
+    static long startOfRun(long index) {
+        return ((index - 1) & -RUN) + 1;
+    }
+
+    /** Adds the result of the entry that is being applied. */
+    public void addResult(StateMachine machine, Bytes command, Bytes result) {
+        if (isEnabled) {
+            add(comparedPart(machine, command, result), 0);
+        }
+    }
+
+    /** A comparison must never stop a node. The same code fails for the same result on every node. */
+    private static Bytes comparedPart(StateMachine machine, Bytes command, Bytes result) {
+        try {
+            return Objects.requireNonNull(machine.comparedPart(command, result));
+        } catch (RuntimeException e) {
+            return result;
+        }
+    }
+
+    /**
+     * Adds an event of the entry that is being applied, without the name of its state machine: during an upgrade, only
+     * some nodes may have wrapped that in {@code StateMachines}.
+     */
+    public void addEvent(Bytes event) {
+        if (isEnabled) {
+            add(event, Address.lengthIn(event));
+        }
+    }
+
+    private void add(Bytes bytes, int from) {
+        int length = bytes.length() - from;
+        crc.reset();
+        if (length > 0) {
+            bytes.update(crc, from, length);
+        }
+        mix((long) length << Integer.SIZE | crc.getValue());
+    }
+
+    private void mix(long word) {
+        long product = (sum ^ word) * MULTIPLIER;
+        sum = (product ^ (product >>> Integer.SIZE)) + 1;
+    }
+
+    /** Ends the entry at {@code index}, of any type. */
+    public void applied(long index) {
+        if (!isEnabled) {
+            return;
+        }
+        mix(index);
+        lastApplied = index;
+        entries[(int) (index & (KEPT_ENTRIES - 1))] = sum | 1;
+        if ((index & (RUN - 1)) == 0) {
+            runs[slotOfRun(index)] = sum | 1;
+            sum = 0;
+        }
+    }
+
+    private static int slotOfRun(long lastIndex) {
+        return (int) (lastIndex / RUN % KEPT_RUNS);
+    }
+
+    /** Forgets all checksums: the state is that after the entry at {@code index}, and was not reached by applying. */
+    void restored(long index) {
+        firstWhole = startOfRun(index + RUN);
+        lastApplied = index;
+        sum = 0;
+    }
+
+    long lastApplied() {
+        return lastApplied;
+    }
+
+    /** The first entry of the oldest run whose checksum is known, or will be. */
+    long firstKnown() {
+        return Math.max(firstWhole, startOfRun(lastApplied + 1) - (long) KEPT_RUNS * RUN);
+    }
+
+    /** The checksum of the entries from the start of a run up to {@code index}, or {@link #UNKNOWN}. */
+    long at(long index) {
+        if (!isEnabled || index < firstKnown() || index > lastApplied) {
+            return UNKNOWN;
+        }
+        if (index % RUN == 0) {
+            return runs[slotOfRun(index)];
+        }
+        return lastApplied - index < KEPT_ENTRIES ? entries[(int) (index % KEPT_ENTRIES)] : UNKNOWN;
+    }
+}

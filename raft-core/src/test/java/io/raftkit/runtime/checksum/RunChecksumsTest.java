@@ -1,0 +1,178 @@
+package io.raftkit.runtime.checksum;
+
+import static io.raftkit.runtime.checksum.RunChecksums.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.StateMachines;
+import io.raftkit.fixtures.Counter;
+import io.raftkit.machines.Address;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.Protocol;
+import io.raftkit.typed.TypedStateMachine;
+import java.io.InputStream;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class RunChecksumsTest {
+    private static final Bytes COMMAND = Bytes.utf8("command");
+
+    private static void apply(RunChecksums checksums, long first, long last) {
+        StateMachine machine = new Counter();
+        for (long index = first; index <= last; index++) {
+            checksums.addResult(machine, COMMAND, Bytes.utf8("result " + index % 7));
+            checksums.applied(index);
+        }
+    }
+
+    private static long of(StateMachine machine, Bytes command, String result, Bytes... events) {
+        RunChecksums checksums = new RunChecksums(true);
+        List.of(events).forEach(checksums::addEvent);
+        checksums.addResult(machine, command, Bytes.utf8(result));
+        checksums.applied(1);
+        return checksums.at(1);
+    }
+
+    private static long of(String result, Bytes... events) {
+        return of(new Counter(), COMMAND, result, events);
+    }
+
+    @Test
+    void aRestoredNodeKnowsOnlyTheRunsThatItAppliedWhole() {
+        RunChecksums whole = new RunChecksums(true);
+        apply(whole, 1, 800);
+        for (long snapshot : new long[] {257, 300, 511, 512}) {
+            RunChecksums restored = new RunChecksums(true);
+            apply(restored, 1, 256);
+            restored.restored(snapshot);
+            apply(restored, snapshot + 1, 800);
+
+            assertThat(LongStream.of(256, 400, 512, 801).map(restored::at)).containsOnly(UNKNOWN);
+            for (long index : new long[] {513, 768, 800}) {
+                assertThat(restored.at(index)).isEqualTo(whole.at(index)).isNotEqualTo(UNKNOWN);
+            }
+        }
+    }
+
+    @Test
+    void oldChecksumsAreForgottenAndNeverConfusedWithNewOnes() {
+        RunChecksums checksums = new RunChecksums(true);
+        LongStream.rangeClosed(1, 512).forEach(checksums::applied);
+        long second = checksums.at(512);
+        long last = 8193L * 256;
+        LongStream.rangeClosed(513, last).forEach(checksums::applied);
+
+        assertThat(checksums.at(256)).isEqualTo(UNKNOWN);
+        assertThat(checksums.at(512)).isEqualTo(second);
+        assertThat(checksums.at(last - 1025)).isEqualTo(UNKNOWN);
+        assertThat(checksums.at(last - 1023)).isNotEqualTo(UNKNOWN);
+    }
+
+    @Test
+    void everyByteAndTheOrderOfEventsCount() {
+        Bytes a = Bytes.utf8("a");
+        Bytes b = Bytes.utf8("b");
+
+        assertThat(List.of(of(""), of("\0"), of("a"), of("", a), of("", Bytes.EMPTY), of("", a, b), of("", b, a)))
+                .doesNotHaveDuplicates()
+                .doesNotContain(of("", Bytes.utf8("ab")));
+    }
+
+    @Test
+    void theNameInFrontOfAnEventDoesNotCount() {
+        assertThat(of("r", Address.of("orders").on(COMMAND))).isEqualTo(of("r", COMMAND));
+    }
+
+    @Test
+    void reasonsOfRefusalsAreLeftOutUnderEveryWrapper() {
+        StateMachine all = StateMachines.of("first", typed())
+                .and("second", typed())
+                .and("inner", StateMachines.of("typed", typed()));
+        Bytes second = Address.of("second").on(COMMAND);
+        Bytes inner = Address.of("inner").on(COMMAND);
+        Bytes unknown = Address.of("unknown").on(COMMAND);
+
+        assertThat(of(typed(), COMMAND, "\0this"))
+                .isEqualTo(of(typed(), COMMAND, "\0that"))
+                .isEqualTo(of(all, COMMAND, "\0other"))
+                .isEqualTo(of(all, unknown, "\0not all members have it"))
+                .isNotEqualTo(of(typed(), COMMAND, "\1"))
+                .isNotEqualTo(of(typed(), COMMAND, ""));
+        assertThat(of(all, second, "\1\0this")).isEqualTo(of(all, second, "\1\0that"));
+        assertThat(of(all, inner, "\1\0this")).isEqualTo(of(all, inner, "\1\0that"));
+        assertThat(of(all, second, "\1\1this")).isNotEqualTo(of(all, second, "\1\1that"));
+    }
+
+    @Test
+    void aResultInBytesIsNeverTakenForARefusal() {
+        StateMachine all = StateMachines.of("first", new Counter()).and("second", new Counter());
+        Bytes second = Address.of("second").on(COMMAND);
+
+        assertThat(of("\0this")).isNotEqualTo(of("\0that"));
+        assertThat(of(all, COMMAND, "\0this")).isEqualTo(of("\0this"));
+        assertThat(of(all, second, "\1\0this")).isNotEqualTo(of(all, second, "\1\0that"));
+        assertThat(of(all, second, "\1\0")).isNotEqualTo(of(all, second, "\0refused"));
+    }
+
+    @Test
+    void theWholeResultCountsIfTheStateMachineThrows() {
+        StateMachine failing = new Counter() {
+            @Override
+            public Bytes comparedPart(Bytes command, Bytes result) {
+                throw new IllegalStateException();
+            }
+        };
+
+        assertThat(of(failing, COMMAND, "result")).isEqualTo(of("result"));
+    }
+
+    /** Members of different releases compare these numbers. */
+    @Test
+    void theArithmeticNeverChanges() {
+        assertThat(of("result", Bytes.utf8("event"))).isEqualTo(0xB2A264B2C566E8E9L);
+    }
+
+    @Test
+    void aVerdictListsFewNamesAndIgnoresUnknownChecksums() {
+        Mismatch mismatch = new Mismatch(300);
+        long[] checksums = {1, 1, 3, 1, 1, 5, 1, 1, UNKNOWN};
+        for (int i = 0; i < checksums.length; i++) {
+            mismatch.add(NodeId.of("n" + (i + 1)), checksums[i]);
+        }
+
+        String description =
+                "n3 and n6 differ from n1, n2, n4, n5 and 2 others in the results or events of entries 257 to 300";
+        assertThat(mismatch.verdict())
+                .containsExactly(
+                        new ReplicaDifference(NodeId.of("n3"), 257, 300, description),
+                        new ReplicaDifference(NodeId.of("n6"), 257, 300, description));
+    }
+
+    private static StateMachine typed() {
+        return new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT).stateMachine(new TypedStateMachine<>() {
+            @Override
+            public String apply(ApplyContext context, String command) {
+                return command;
+            }
+
+            @Override
+            public String query(String query) {
+                return query;
+            }
+
+            @Override
+            public Capture capture() {
+                return target -> {};
+            }
+
+            @Override
+            public void restore(InputStream source) {}
+        });
+    }
+}
