@@ -188,9 +188,9 @@ public final class RaftNodeBuilder {
 
     /**
      * The highest {@linkplain Levels features} that the cluster may begin to use, 0 to {@link Levels#NEWEST}; default
-     * the newest. The cluster begins to use them when a client first opens a session, or when all members declare an
-     * {@linkplain #applicationVersion application version}, and older versions of RaftKit cannot open its data from
-     * then on. While you may still want to return to an older version, set a lower number on any node.
+     * the newest. The cluster begins to use the newest as soon as all members support them, and older versions of
+     * RaftKit cannot open its data from then on. While you may still want to return to an older version, set its number
+     * on any node.
      */
     public RaftNodeBuilder newestFeatures(int value) {
         if (value > Levels.NEWEST) {

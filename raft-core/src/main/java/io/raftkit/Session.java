@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * its timeout; while the node runs and reaches the leader, the session renews itself. All methods may be called from
  * any thread.
  *
- * <p>The first session of a cluster changes the format of its log and snapshots, see {@link
- * RaftNodeBuilder#newestFeatures}. A follower's session needs {@code forwardProposals}, which is on by default.
+ * <p>Sessions need feature level 1, see {@link RaftNodeBuilder#newestFeatures}.
+ * A follower's session needs {@code forwardProposals}, which is on by default.
  */
 public final class Session implements AutoCloseable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);

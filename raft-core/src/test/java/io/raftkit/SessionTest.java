@@ -324,6 +324,13 @@ class SessionTest {
     /** A client that turns to such a node must not take that for a refusal of its command. */
     @Test
     void nodeThatHasNotHeardOfSessionsRefusesTheirCommandsOnlyForNow() {
+        cluster.close();
+        cluster = new VirtualCluster();
+        Stream.of("n1", "n2", "n3")
+                .forEach(id ->
+                        cluster.start(id, builder -> builder.members(MEMBERS).newestFeatures(Levels.SESSIONS)));
+        cluster.awaitLeaderOtherThan("none");
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
         String late = cluster.follower("n1", "n2", "n3");
         cluster.cut(late, Duration.ofSeconds(100));
         Session session = cluster.get(Session.open(cluster.leader(), TIMEOUT));
@@ -461,7 +468,7 @@ class SessionTest {
 
         open("n1");
         assertThat(cluster.leader().status().configuration().levels().features())
-                .isEqualTo(Levels.SESSIONS);
+                .isEqualTo(Levels.NEWEST);
     }
 
     @Test

@@ -112,7 +112,7 @@ public final class Coordination implements AutoCloseable {
                 .build()
                 .start();
         Coordination started = new Coordination(node, DEFAULT_SESSION_TIMEOUT, node::close);
-        var unused = started.connection(); // the first session needs all members, as the first election does
+        var unused = started.connection(); // beside members of feature level 1, the first session needs them all
         return started;
     }
 

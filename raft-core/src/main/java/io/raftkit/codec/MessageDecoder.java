@@ -209,7 +209,8 @@ final class MessageDecoder {
                 message.getEcho(),
                 message.getMembersList().stream()
                         .map(member -> new Endpoint(NodeId.of(member.getId()), member.getAddress()))
-                        .toList());
+                        .toList(),
+                new Levels(message.getFeatures(), message.getApplication()));
     }
 
     private static Message introduceResponse(IntroduceResponseV1 message) {

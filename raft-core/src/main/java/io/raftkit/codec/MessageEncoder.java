@@ -218,7 +218,9 @@ final class MessageEncoder implements Message.Visitor<MessageBody> {
                 .setIncarnation(WireValues.uuid(message.incarnation().value()))
                 .setProposed(WireValues.cluster(message.proposed()))
                 .setNonce(message.nonce())
-                .setEcho(message.echo());
+                .setEcho(message.echo())
+                .setFeatures(message.levels().features())
+                .setApplication(message.levels().application());
         message.members()
                 .forEach(member -> introduce.addMembers(
                         EndpointV1.newBuilder().setId(member.id().value()).setAddress(member.address())));

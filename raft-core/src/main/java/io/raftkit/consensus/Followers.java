@@ -35,6 +35,10 @@ final class Followers {
         this.server = server;
         this.reads = reads;
         configured();
+        if (server.log.last().term() == Server.FIRST_TERM) { // else what they said when they met may be long outdated
+            forEachPeer(
+                    (id, follower) -> follower.understands(server.levelsOfFirstMembers.getOrDefault(id, Levels.NONE)));
+        }
     }
 
     /** Follows a new configuration: adds its new members, and drops members that are no longer in it. */

@@ -36,11 +36,16 @@ final class Leader extends Role {
         transfer = new LeadershipTransfer(server, followers, lease);
     }
 
-    /** Begins with a no-op entry of its own term. Committing it commits all entries before it (§5.4.2, §8). */
+    /**
+     * Begins with a no-op entry of its own term. Committing it commits all entries before it (§5.4.2, §8). If the
+     * leader can raise the levels already, as the first leader of a cluster can, that follows at once: it changes no
+     * majority, so it need not wait as a change of members does.
+     */
     static Role elected(Server server) {
         Leader leader = new Leader(server);
         leader.heartbeatAt = server.now() + server.config.heartbeatInterval().toNanos();
         leader.append(List.of(server.nextEntry(EntryType.NO_OP, Bytes.EMPTY, 0)));
+        leader.membership.withHigherLevels().ifPresent(leader::append);
         return leader;
     }
 

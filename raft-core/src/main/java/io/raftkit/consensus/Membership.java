@@ -259,7 +259,9 @@ final class Membership {
         catchingUp.keySet().removeIf(id -> pending == null && !followers.isAlive(id));
         advance();
         moved(server.self, server.unrecordedAddress());
-        raiseApplicationVersion();
+        if (isFree()) {
+            withHigherLevels().ifPresent(this::append);
+        }
     }
 
     /** Records the new address of a member, unless a change of members is under way. The member repeats it. */
@@ -334,30 +336,28 @@ final class Membership {
     /**
      * Makes sure that the cluster may use a feature, and replicates the new level if it has not done so before.
      *
-     * @return whether it may: every member supports the feature, and no other change is under way
+     * @return whether it may: it did before, or every member supports the feature and no other change is under way
      */
     boolean use(int feature) {
-        Levels inUse = server.configuration().levels();
-        if (inUse.features() >= feature) {
-            return true;
+        if (server.configuration().levels().features() < feature && isFree()) {
+            Levels understood = followers.understoodByAll();
+            if (understood.features() >= feature) {
+                append(server.configuration().with(understood));
+            }
         }
-        Levels understood = followers.understoodByAll();
-        boolean isUnderstood = understood.features() >= feature;
-        if (isUnderstood && isFree()) {
-            append(server.configuration().with(new Levels(understood.features(), inUse.application())));
-        }
-        return isUnderstood && server.configuration().levels().features() >= feature;
+        return server.configuration().levels().features() >= feature;
     }
 
-    /** Replicates the version of the applications when all members have declared a higher one and support levels. */
-    private void raiseApplicationVersion() {
+    /**
+     * The configuration in force with the levels that all members support, if those should begin without a request.
+     * Feature level 1 waits until a session or a version of the application needs it, because it changes all snapshots.
+     */
+    Optional<Configuration> withHigherLevels() {
+        Configuration current = server.configuration();
         Levels understood = followers.understoodByAll();
-        boolean isHigher =
-                understood.application() > server.configuration().levels().application();
-        if (isHigher && understood.features() >= Levels.SESSIONS && isFree()) {
-            append(server.configuration()
-                    .with(understood.highest(server.configuration().levels())));
-        }
+        int least = understood.application() > current.levels().application() ? Levels.SESSIONS : Levels.REVISED_RULES;
+        boolean isDue = !current.levels().covers(understood) && understood.features() >= least;
+        return isDue && !current.isJoint() ? Optional.of(current.with(understood)) : Optional.empty();
     }
 
     /**

@@ -362,11 +362,18 @@ public sealed interface Message {
      * @param echo the last nonce that the sender has received from the receiver, or 0. If it is the receiver's present
      *     one, this message was sent after the receiver's last change of proposal.
      * @param members the first members as the sender's user has named them; empty from versions without this field
+     * @param levels those that the sender supports; {@link Levels#NONE} from versions without this field
      */
-    record Introduce(Incarnation incarnation, ClusterId proposed, long nonce, long echo, List<Endpoint> members)
+    record Introduce(
+            Incarnation incarnation, ClusterId proposed, long nonce, long echo, List<Endpoint> members, Levels levels)
             implements Message {
         public Introduce {
             members = List.copyOf(members);
+        }
+
+        /** The message as versions without levels send it. */
+        public Introduce(Incarnation incarnation, ClusterId proposed, long nonce, long echo, List<Endpoint> members) {
+            this(incarnation, proposed, nonce, echo, members, Levels.NONE);
         }
 
         /** The message as versions without a list of members send it. */

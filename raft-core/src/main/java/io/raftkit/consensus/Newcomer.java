@@ -179,7 +179,8 @@ final class Newcomer extends Role {
     private void introduceTo(NodeId peer, long echo) {
         ClusterId proposed = proposal == null ? ClusterId.NONE : proposal.clusterId();
         List<Endpoint> firstMembers = request == null ? members : List.of();
-        server.outbox.send(peer, new Message.Introduce(server.incarnation, proposed, nonce, echo, firstMembers));
+        server.outbox.send(
+                peer, new Message.Introduce(server.incarnation, proposed, nonce, echo, firstMembers, server.levels));
     }
 
     /**
@@ -208,6 +209,7 @@ final class Newcomer extends Role {
             answerStranger(from, message);
             return this;
         }
+        server.levelsOfFirstMembers.put(from, message.levels());
         boolean isNewNonce = !Objects.equals(nonces.put(from, message.nonce()), message.nonce());
         boolean isNewMember = !message.incarnation().equals(incarnations.put(from, message.incarnation()));
         if (isNewMember) {

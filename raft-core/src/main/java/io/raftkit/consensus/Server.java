@@ -15,7 +15,9 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Snapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,9 @@ final class Server {
 
     /** The levels that this server supports. */
     final Levels levels;
+
+    /** The levels that the other members named when they met this server to begin the cluster. Not durable. */
+    final Map<NodeId, Levels> levelsOfFirstMembers = new TreeMap<>();
 
     private boolean wantsSessions;
 

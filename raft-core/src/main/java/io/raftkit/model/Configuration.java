@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  *
  * <p>Encoded form, big-endian: version byte 2; cluster id (two longs); lease in milliseconds (int); number of members
  * and number of outgoing voters (shorts); for each of both its id and address (short length, UTF-8), incarnation (two
- * longs), suffrage and priority (bytes). If there are levels, the version byte is 3, and they follow (two ints).
+ * longs), suffrage and priority (bytes). If there are levels, they follow (two ints), and the version byte is 3, or
+ * from feature level 2 on, 4.
  *
  * @param clusterId the cluster
  * @param members sorted by id, without duplicates
@@ -42,6 +43,9 @@ public record Configuration(
 
     /** Ends with the levels. Servers that do not know them refuse it, and must not take part in such a cluster. */
     private static final byte VERSION_WITH_LEVELS = 3;
+
+    /** The same layout. Servers of feature level 1 accept any level, so only this number makes them refuse. */
+    private static final byte VERSION_WITH_LATER_LEVELS = 4;
 
     private static final int LONGS = 16;
     private static final int MEMBER_BYTES = 2 * Short.BYTES + LONGS + 2;
@@ -262,7 +266,7 @@ public record Configuration(
         boolean hasLevels = !levels.equals(Levels.NONE);
         int size = 1 + LONGS + Integer.BYTES + 2 * Short.BYTES + sizeOf(members) + sizeOf(outgoing);
         ByteBuffer target = ByteBuffer.allocate(hasLevels ? size + 2 * Integer.BYTES : size);
-        target.put(hasLevels ? VERSION_WITH_LEVELS : VERSION);
+        target.put(hasLevels ? versionWithLevels() : VERSION);
         put(target, clusterId.value());
         target.putInt(leaseMillis).putShort((short) members.size()).putShort((short) outgoing.size());
         members.forEach(member -> put(target, member));
@@ -271,6 +275,10 @@ public record Configuration(
             target.putInt(levels.features()).putInt(levels.application());
         }
         return Bytes.wrap(target.array());
+    }
+
+    private byte versionWithLevels() {
+        return levels.features() > Levels.SESSIONS ? VERSION_WITH_LATER_LEVELS : VERSION_WITH_LEVELS;
     }
 
     private static int sizeOf(List<Member> members) {
@@ -288,7 +296,7 @@ public record Configuration(
         ByteBuffer source = encoded.asByteBuffer();
         try {
             byte version = source.get();
-            if (version != VERSION && version != VERSION_WITH_LEVELS) {
+            if (version < VERSION || version > VERSION_WITH_LATER_LEVELS) {
                 throw new IllegalArgumentException(
                         "configuration format " + version + " is unknown: another version wrote it");
             }

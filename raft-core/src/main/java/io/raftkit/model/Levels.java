@@ -14,14 +14,14 @@ public record Levels(int features, int application) {
 
     /**
      * Entries are applied by revised rules, for instance those for typed commands and for state machines that share a
-     * log. Entries from before this level keep the effect that they had.
+     * log. Earlier entries keep the effect that they had. Begins as soon as all members support it.
      */
     public static final int REVISED_RULES = 2;
 
     /** The features that this version of RaftKit has. */
     public static final int NEWEST = REVISED_RULES;
 
-    /** The levels of a new cluster, and of servers that do not know levels. */
+    /** The levels of the first entry of a cluster, and of servers that do not know levels. */
     public static final Levels NONE = new Levels(0, 0);
 
     public Levels {

@@ -2,12 +2,13 @@ package io.raftkit.runtime;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import jakarta.inject.Inject;
 
-/** Stops a node whose application is older than the others': it would apply commands in another way. */
+/** Stops a node whose application or RaftKit is older than the others': it would apply commands in another way. */
 @NodeScope
 final class VersionCheck {
     private final int own;
@@ -21,6 +22,11 @@ final class VersionCheck {
 
     /** Fails the node if the configuration has a later version in force than this node declares. */
     void check(Configuration configuration) {
+        int features = configuration.levels().features();
+        if (features > Levels.NEWEST) {
+            lifecycle.fail(new InvalidRequestException("the cluster uses feature level " + features
+                    + ", and this version of RaftKit has only " + Levels.NEWEST + ": start it with a later version"));
+        }
         int inUse = configuration.levels().application();
         if (inUse > own) {
             lifecycle.fail(new InvalidRequestException("all members have declared version " + inUse

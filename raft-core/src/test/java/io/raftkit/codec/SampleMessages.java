@@ -160,6 +160,7 @@ final class SampleMessages {
                 new Message.AppendEntriesResponse(
                         3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, false, 1500),
                 new Message.AppendEntriesResponse(
-                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, true, 0));
+                        3, 2, true, new LogId(3, 9), 8, INCARNATION, "", Levels.NONE, false, true, 0),
+                new Message.Introduce(INCARNATION, ClusterId.NONE, 1, -1, List.of(), new Levels(2, 7)));
     }
 }

@@ -10,7 +10,9 @@ import static io.raftkit.consensus.TestCore.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Levels;
+import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
 import java.util.List;
@@ -60,6 +62,53 @@ class LevelsTest {
         assertThat(only(Effect.Persist.class, leader.receives(N2, understands(N2, NEW, true))))
                 .hasSize(1);
         assertThat(inUse(leader)).isEqualTo(NEW);
+    }
+
+    @Test
+    void theLevelRisesWithoutASessionToTheHighestThatAllUnderstand() {
+        Levels newest = new Levels(Levels.NEWEST, 3);
+        TestCore leader = TestCore.of(3).understands(newest).start().leads();
+        leader.receives(N2, understands(N2, newest, false));
+        leader.receives(N3, understands(N3, NEW, false));
+        leader.after(100).ticks();
+        assertThat(inUse(leader)).as("level 1 waits for a session").isEqualTo(Levels.NONE);
+
+        leader.receives(N3, understands(N3, new Levels(Levels.NEWEST + 1, 0), false));
+        leader.after(100).ticks();
+        assertThat(inUse(leader)).isEqualTo(new Levels(Levels.NEWEST, 0));
+    }
+
+    /**
+     * So a majority is enough for the first session, and no command is applied by older rules. The no-op comes first,
+     * because a configuration that begins a term marks a recovery.
+     */
+    @Test
+    void theFirstLeaderRaisesTheLevelsRightAfterItsNoOp() {
+        Levels newest = new Levels(Levels.NEWEST, 3);
+
+        assertThat(firstEntries(newest, newest, newest)).isEqualTo("[NO_OP, CONFIGURATION] " + newest);
+        Levels held = new Levels(Levels.SESSIONS, 3);
+        assertThat(firstEntries(newest, newest, held)).isEqualTo("[NO_OP, CONFIGURATION] " + held);
+        assertThat(firstEntries(NEW, newest, newest)).isEqualTo("[NO_OP] " + Levels.NONE);
+        assertThat(firstEntries(newest, Levels.NONE, newest)).isEqualTo("[NO_OP] " + Levels.NONE);
+    }
+
+    private static String firstEntries(Levels own, Levels ofN2, Levels ofN3) {
+        TestCore server = TestCore.of(3).log().understands(own).start();
+        ClusterId cluster = Given.configuration(3).clusterId();
+        server.receives(N2, new Message.Introduce(incarnation("n2"), cluster, 0, 0, Given.endpoints(3), ofN2));
+        server.receives(N3, new Message.Introduce(incarnation("n3"), cluster, 0, 0, Given.endpoints(3), ofN3));
+        server.receives(N2, new Message.Introduce(incarnation("n2"), cluster, 0, 0, Given.endpoints(3), ofN2));
+        assertThat(inUse(server)).as("entry 1, which each member writes").isEqualTo(Levels.NONE);
+        server.persistsEverything();
+        server.campaigns();
+        server.persistsEverything();
+        List<Effect> elected = server.receives(N2, Given.vote(2));
+        return only(Effect.Persist.class, elected).stream()
+                        .flatMap(write -> write.entries().stream())
+                        .map(LogEntry::type)
+                        .toList()
+                + " " + inUse(server);
     }
 
     /** Otherwise, the first release could not read the configuration. */

@@ -247,13 +247,23 @@ class ConfigurationTest {
     }
 
     /** An unknown value must not be skipped. */
+    /** Servers of feature level 1 read formats 2 and 3, and would apply later entries by their own rules. */
+    @Test
+    void levelsAfterSessionsHaveAFormatOfTheirOwn() {
+        for (int features = 0; features <= Levels.REVISED_RULES; features++) {
+            Configuration raised = THREE.with(new Levels(features, 0));
+            assertThat(raised.encode().at(0)).isEqualTo((byte) (2 + features));
+            assertThat(Configuration.decode(raised.encode())).isEqualTo(raised);
+        }
+    }
+
     @Test
     void aFormatOrASuffrageThatThisVersionDoesNotKnowIsRefused() {
         byte[] format = THREE.encode().toByteArray();
-        format[0] = 4;
+        format[0] = 5;
         assertThatThrownBy(() -> Configuration.decode(Bytes.wrap(format)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("configuration format 4 is unknown: another version wrote it");
+                .hasMessage("configuration format 5 is unknown: another version wrote it");
         byte[] suffrage = THREE.encode().toByteArray();
         suffrage[suffrage.length - 2] = 4;
         assertThatThrownBy(() -> Configuration.decode(Bytes.wrap(suffrage)))

@@ -22,15 +22,13 @@ import io.raftkit.spi.StateMachine.Checked;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine and the sessions of its clients, which together form a snapshot. If the cluster uses sessions, a
- * snapshot begins with them. Used on the apply loop.
+ * The state machine and the sessions of its clients, which together form a snapshot. Used on the apply loop.
  */
 @NodeScope
 public final class ReplicatedState {
@@ -117,31 +115,15 @@ public final class ReplicatedState {
 
     /** Captures the present state for a snapshot. */
     public Capture capture(Levels levels) {
-        Capture state = machine.capture();
-        if (levels.features() < Levels.SESSIONS) {
-            return state;
-        }
-        Bytes table = sessions.encode();
-        return new Capture() {
-            @Override
-            public void writeTo(OutputStream target) throws IOException {
-                table.writeTo(target);
-                state.writeTo(target);
-            }
-
-            @Override
-            public void close() {
-                state.close();
-            }
-        };
+        return SnapshotContent.capture(sessions, machine.capture(), levels);
     }
 
     /** Replaces the state by that of a snapshot. A durable state machine has committed it when this returns. */
     public void restore(InputStream source, SnapshotMetadata metadata) throws IOException {
-        boolean hasSessions = metadata.configuration().levels().features() >= Levels.SESSIONS;
-        SessionTable restored = hasSessions ? SessionTable.decode(source) : new SessionTable();
-        machine.restore(source);
-        sessions = restored;
+        SnapshotContent content =
+                SnapshotContent.read(source, metadata.configuration().levels());
+        machine.restore(content.state());
+        sessions = content.sessions();
         Optional<DurableStateMachine> durable = application.durable();
         if (durable.isPresent()) {
             durable.get().commit(position(metadata)).finish();

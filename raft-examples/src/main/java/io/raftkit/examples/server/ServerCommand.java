@@ -86,8 +86,8 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--newest-features",
             paramLabel = "N",
-            description = "With 0, the cluster enables no feature that versions without sessions cannot read, so"
-                    + " that you can downgrade to them. Default: ${DEFAULT-VALUE}.")
+            description = "The highest feature level that the cluster may begin to use. A lower one keeps a downgrade"
+                    + " possible. Default: ${DEFAULT-VALUE}.")
     private int newestFeatures = Levels.NEWEST;
 
     @Mixin

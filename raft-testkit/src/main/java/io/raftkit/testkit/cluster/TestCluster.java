@@ -43,8 +43,7 @@ import java.util.stream.Collectors;
  * Simulation}, which tries far more failures, and repeats exactly.
  *
  * <p>The nodes have the timeouts of production, so a leader stays unless the process stands still for a second. A test
- * that must pass even then sends its commands through a {@link io.raftkit.Session}. Open the first session while all
- * nodes run and are connected: a cluster begins to use sessions only when all members have agreed.
+ * that must pass even then sends its commands through a {@link io.raftkit.Session}.
  *
  * <p>A method that waits throws an {@link AssertionError} with the state of each node after the {@linkplain
  * TestClusterBuilder#waitLimit limit}. If a node fails, for example because its state machine throws, those methods and

@@ -8,7 +8,7 @@ import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 import java.util.SplittableRandom;
 
-/** Restarts each node once, with a version that supports sessions. */
+/** Restarts each node once, with the newest feature level. Until then, all have the same lower one. */
 public final class Upgrades {
     private final SimulatedCluster cluster;
     private boolean stopped;
@@ -21,9 +21,10 @@ public final class Upgrades {
      */
     public Upgrades(SimulatedCluster cluster, long meanNanos, long downNanos, SplittableRandom random) {
         this.cluster = cluster;
+        int before = random.nextInt(Levels.NEWEST);
         for (SimulatedNode node : cluster.nodes()) {
             if (meanNanos > 0) {
-                node.newestFeatures(Levels.NONE.features());
+                node.newestFeatures(before);
                 long down = Draw.exponential(random, downNanos);
                 boolean crashes = random.nextBoolean();
                 later(Draw.exponential(random, meanNanos), () -> upgrade(node, down, crashes));

@@ -9,7 +9,8 @@ import java.util.Map;
 
 /**
  * A node uses the last configuration in its log (§6). Any majorities of two consecutive configurations overlap. A
- * leader starts a change only after it has committed the previous one and an entry of its own term.
+ * leader starts a change only after it has committed the previous one and an entry of its own term. Before that,
+ * it may only raise the levels.
  */
 final class ConfigurationSafety implements Observer {
     private static final String NAME = "Configuration Safety";
@@ -53,7 +54,7 @@ final class ConfigurationSafety implements Observer {
         }
     }
 
-    private static void isOneAtATime(NodeView node, NodeStatus leader) {
+    private void isOneAtATime(NodeView node, NodeStatus leader) {
         long own = 0;
         for (long index :
                 node.log().configurations().tailMap(leader.commitIndex(), false).keySet()) {
@@ -64,10 +65,22 @@ final class ConfigurationSafety implements Observer {
         }
         boolean hasCommitted = !node.log().reaches(leader.commitIndex())
                 || node.log().idAt(leader.commitIndex()).term() == leader.term();
-        if (own > 0 && !hasCommitted) {
+        if (own > 0 && !hasCommitted && !onlyRaisesLevels(node, leader)) {
             throw new Violation(
                     NAME, node.id() + " started a membership change before it committed an entry of its own term");
         }
+    }
+
+    private boolean onlyRaisesLevels(NodeView node, NodeStatus leader) {
+        long index = leader.configurationIndex();
+        Map.Entry<Long, Configuration> previous = node.log().configurations().lowerEntry(index);
+        if (previous == null) {
+            previous = committedLog.configurations().lowerEntry(index);
+        }
+        Configuration next = leader.configuration();
+        return previous != null
+                && !previous.getValue().levels().covers(next.levels())
+                && previous.getValue().with(next.levels()).equals(next);
     }
 
     private void follows(long index, Configuration next) {

@@ -8,8 +8,7 @@ import java.util.random.RandomGenerator;
  *
  * @param share the share of clients that have a session
  * @param silenceNanos mean time until such a client falls silent, perhaps until its session expires; 0 for never
- * @param upgradeNanos mean time until a node is upgraded to a version that supports sessions; 0 if all do from the
- *     start
+ * @param upgradeNanos mean time until a node is upgraded to the newest feature level; 0 if all have it from the start
  */
 public record SessionPlan(double share, long silenceNanos, long upgradeNanos) {
     private static final long SECOND = 1_000_000_000;

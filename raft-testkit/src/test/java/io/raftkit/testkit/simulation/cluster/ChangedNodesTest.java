@@ -47,6 +47,7 @@ class ChangedNodesTest {
         });
         cluster.bootstrap().useRealAddresses();
         cluster.network().requireAddresses();
+        cluster.nodes().forEach(node -> node.newestFeatures(Levels.SESSIONS)); // which begins with the first session
         cluster.start();
         pass(5 * SECOND);
     }

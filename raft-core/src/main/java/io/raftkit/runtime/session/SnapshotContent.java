@@ -1,0 +1,123 @@
+package io.raftkit.runtime.session;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.spi.StateMachine.Capture;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * The sessions in a snapshot, and the state of the state machine, which follows them. By feature level:
+ *
+ * <pre>
+ *   0   state
+ *   1   sessions  state
+ *   2   mark  sessions  state      or, if no session is open:  state
+ * </pre>
+ *
+ * <p>So an application without sessions can read its own snapshots, although its cluster raises the level by itself.
+ *
+ * @param state the rest of the snapshot
+ */
+record SnapshotContent(SessionTable sessions, InputStream state) {
+    /** Random. A state that happens to begin with it is written after a mark and no sessions. */
+    private static final byte[] MARK = HexFormat.of().parseHex("b7194ce2a05d83f6");
+
+    /** Reads the sessions. */
+    static SnapshotContent read(InputStream source, Levels levels) throws IOException {
+        if (levels.features() < Levels.SESSIONS) {
+            return new SnapshotContent(new SessionTable(), source);
+        }
+        if (levels.features() < Levels.REVISED_RULES) {
+            return new SnapshotContent(SessionTable.decode(source), source);
+        }
+        byte[] head = source.readNBytes(MARK.length);
+        if (Arrays.equals(head, MARK)) {
+            return new SnapshotContent(SessionTable.decode(source), source);
+        }
+        PushbackInputStream state = new PushbackInputStream(source, MARK.length);
+        state.unread(head);
+        return new SnapshotContent(new SessionTable(), state);
+    }
+
+    /** Captures the sessions, to be written in front of the state. */
+    static Capture capture(SessionTable sessions, Capture state, Levels levels) {
+        if (levels.features() < Levels.SESSIONS) {
+            return state;
+        }
+        boolean isMarked = levels.features() >= Levels.REVISED_RULES;
+        boolean isOmitted = isMarked && sessions.size() == 0;
+        Bytes table = sessions.encode();
+        return new Capture() {
+            @Override
+            public void writeTo(OutputStream target) throws IOException {
+                if (isOmitted) {
+                    Unmarked unmarked = new Unmarked(target, table);
+                    state.writeTo(unmarked);
+                    unmarked.release();
+                    return;
+                }
+                if (isMarked) {
+                    target.write(MARK);
+                }
+                table.writeTo(target);
+                state.writeTo(target);
+            }
+
+            @Override
+            public void close() {
+                state.close();
+            }
+        };
+    }
+
+    /** Holds back the first bytes of a state for as long as they may be the mark. */
+    private static final class Unmarked extends OutputStream {
+        private final OutputStream target;
+        private final Bytes noSessions;
+        private int held;
+        private boolean isReleased;
+
+        Unmarked(OutputStream target, Bytes noSessions) {
+            this.target = target;
+            this.noSessions = noSessions;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            if (isReleased || (byte) value != MARK[held]) {
+                release();
+                target.write(value);
+            } else if (++held == MARK.length) {
+                target.write(MARK);
+                noSessions.writeTo(target);
+                release();
+            }
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            int done = 0;
+            while (!isReleased && done < length) {
+                write(bytes[from + done++]);
+            }
+            target.write(bytes, from + done, length - done);
+        }
+
+        @Override
+        public void flush() throws IOException {
+            target.flush();
+        }
+
+        void release() throws IOException {
+            if (!isReleased) {
+                isReleased = true;
+                target.write(MARK, 0, held);
+            }
+        }
+    }
+}
