@@ -148,7 +148,7 @@ public final class EventReporter {
     public void replicasDiffer(List<ReplicaDifference> differences) {
         LOG.error(
                 "{}: {}. The state machine is not deterministic, or the members run different code without declaring an"
-                        + " applicationVersion. All nodes go on: mend the cause, then replace the data of the wrong one",
+                        + " applicationVersion. All nodes go on: fix the cause, then replace the wrong one's data",
                 settings,
                 differences.get(0).description());
         differences.forEach(difference -> callListener(() -> listener.replicaDiffers(difference)));
