@@ -213,6 +213,17 @@ class KeyValueStoreTest {
     }
 
     @Test
+    void replicasCompareARefusalWithoutItsReason() {
+        Bytes set = Commands.set("a", Bytes.utf8("1"));
+        Bytes applied = apply(set);
+
+        assertThat(store.comparedPart(set, applied)).isEqualTo(applied);
+        assertThat(store.comparedPart(set, Commands.refused("this")))
+                .isEqualTo(store.comparedPart(set, Commands.refused("that")))
+                .isNotEqualTo(applied);
+    }
+
+    @Test
     void resultOfAnAppliedCommandIsNoRefusal() {
         assertThat(Commands.refusal(apply(Commands.set("a", Bytes.EMPTY)))).isEmpty();
         assertThat(Commands.refusal(apply(Commands.delete("a")))).isEmpty();
