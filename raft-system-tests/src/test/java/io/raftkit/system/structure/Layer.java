@@ -24,7 +24,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
     static final Layer MACHINES = layer("machines..", MODEL, ERROR);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
-    static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, SESSION, LIBRARIES);
+    static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, LIBRARIES);
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer API = layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, MEMORY);
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API);
