@@ -91,6 +91,7 @@
     <protobuf.oldest.version>3.25.8</protobuf.oldest.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <spring-boot.oldest.version>3.5.16</spring-boot.oldest.version>
     <spring-boot.version>4.2.0</spring-boot.version>
     <zstd.version>1.5.7-14</zstd.version>
     <h2.version>2.3.232</h2.version>

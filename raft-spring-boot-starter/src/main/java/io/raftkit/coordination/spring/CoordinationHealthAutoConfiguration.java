@@ -1,7 +1,6 @@
 package io.raftkit.coordination.spring;
 
 import io.raftkit.coordination.Coordination;
-import java.util.concurrent.TimeUnit;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -17,17 +16,14 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(HealthIndicator.class)
 @ConditionalOnBean(Coordination.class)
 public final class CoordinationHealthAutoConfiguration {
-    private static final long TIMEOUT_SECONDS = 2;
-
     @Bean
     @ConditionalOnEnabledHealthIndicator("coordination")
     @ConditionalOnMissingBean(name = "coordinationHealthIndicator")
     HealthIndicator coordinationHealthIndicator(Coordination coordination) {
-        return new AbstractHealthIndicator("the cluster does not answer") {
-            // Up if the cluster answers a read, which it does only with a leader and a majority.
+        return new AbstractHealthIndicator(HealthProbe.FAILURE) {
             @Override
             protected void doHealthCheck(Health.Builder health) throws Exception {
-                coordination.counter("health").getAsync().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                HealthProbe.read(coordination);
                 health.up();
             }
         };

@@ -1,0 +1,33 @@
+package io.raftkit.coordination.spring;
+
+import io.raftkit.coordination.Coordination;
+import org.springframework.boot.actuate.health.AbstractHealthIndicator;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.context.annotation.Bean;
+
+/** {@link CoordinationHealthAutoConfiguration} for Spring Boot 3, whose classes for health are in another package. */
+@AutoConfiguration(after = CoordinationAutoConfiguration.class)
+@ConditionalOnClass(HealthIndicator.class)
+@ConditionalOnMissingClass("org.springframework.boot.health.contributor.HealthIndicator")
+@ConditionalOnBean(Coordination.class)
+final class Boot3HealthAutoConfiguration {
+    @Bean
+    @ConditionalOnExpression("${management.health.coordination.enabled:${management.health.defaults.enabled:true}}")
+    @ConditionalOnMissingBean(name = "coordinationHealthIndicator")
+    HealthIndicator coordinationHealthIndicator(Coordination coordination) {
+        return new AbstractHealthIndicator(HealthProbe.FAILURE) {
+            @Override
+            protected void doHealthCheck(Health.Builder health) throws Exception {
+                HealthProbe.read(coordination);
+                health.up();
+            }
+        };
+    }
+}
