@@ -239,7 +239,7 @@ public final class MapDbState implements AutoCloseable {
         reopen(true);
     }
 
-    /** Deletes all collections, to restore a state in another format. A crash before the next commit leaves none. */
+    /** Deletes all collections, to restore a state in another format. A crash before the next commit undoes this. */
     public void clear() throws IOException {
         closeCollections();
         pages.clear();

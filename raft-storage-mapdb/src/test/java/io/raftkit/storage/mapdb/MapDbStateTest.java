@@ -286,7 +286,7 @@ class MapDbStateTest {
 
     /** Most pages of a restored state are no longer on the heap when its first commit is tried again. */
     @Test
-    void aRestoredStateIsWholeOrAbsentWhicheverSyncFails() throws IOException {
+    void aRestoredStateIsWholeWhicheverSyncFails() throws IOException {
         String text = "x".repeat(8000);
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         try (MapDbState state = open()) {
@@ -316,8 +316,7 @@ class MapDbStateTest {
             files.crashKeepingNothing();
 
             try (MapDbState state = open()) {
-                assertThat(List.copyOf(numbered(state).values()))
-                        .hasSize(state.position().equals(Bytes.EMPTY) ? 0 : 300);
+                assertThat(List.copyOf(numbered(state).values())).hasSize(300);
                 if (isCommitted) {
                     assertThat(state.position()).isEqualTo(Bytes.utf8("restored"));
                 }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,10 @@ final class PageFile implements Closeable {
     static final int PAGE_BYTES = 4096;
     private static final String PAGES = "pages";
     private static final String CHECKSUMS = "checksums";
+
+    /** The checksums come first: without them, the other file counts as empty. */
+    static final List<String> NAMES = List.of(CHECKSUMS, PAGES);
+
     private static final int PER_BLOCK = PAGE_BYTES / Integer.BYTES - 1;
     private static final int BLOCK_CHECKSUM_AT = PAGE_BYTES - Integer.BYTES;
     private static final long MAGIC = 0x524b_5041_4745_5331L; // RKPAGES1

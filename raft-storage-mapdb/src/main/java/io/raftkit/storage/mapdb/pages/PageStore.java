@@ -76,8 +76,9 @@ public final class PageStore implements PageSource, Closeable {
         this.pagesPerCommit = (int) (commitBytes / PAGE_BYTES);
         if (Files.exists(directory.resolve(INCOMPLETE))) {
             deleteFiles(directory);
-            Files.delete(directory.resolve(INCOMPLETE));
+            DurableFiles.delete(directory.resolve(INCOMPLETE));
         }
+        PreviousPages.settle(directory);
         this.file = new PageFile(directory);
         this.journal = new DataFile(directory.resolve(JOURNAL));
     }
@@ -130,8 +131,8 @@ public final class PageStore implements PageSource, Closeable {
     }
 
     /**
-     * Deletes all pages. A crash before the next commit has finished leaves none: the changes until then may exceed the
-     * heap, and are written in place.
+     * Deletes all pages. A crash before the next commit has finished brings them back: the changes until then may
+     * exceed the heap, and are written to new files.
      */
     public synchronized void clear() throws IOException {
         requireIntact();
@@ -140,11 +141,14 @@ public final class PageStore implements PageSource, Closeable {
         }
         views.forEach(view -> view.fail("the state was replaced"));
         try {
+            closeFiles();
+            if (!isIncomplete) {
+                PreviousPages.setAside(directory);
+            }
             PrivateFiles.open(directory.resolve(INCOMPLETE), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                     .close();
             DurableFiles.syncDirectory(directory);
             isIncomplete = true;
-            closeFiles();
             deleteFiles(directory);
             file = new PageFile(directory);
             journal = new DataFile(directory.resolve(JOURNAL));
@@ -378,6 +382,7 @@ public final class PageStore implements PageSource, Closeable {
                 Files.delete(directory.resolve(INCOMPLETE));
                 DurableFiles.syncDirectory(directory);
                 isIncomplete = false;
+                PreviousPages.settle(directory);
             }
         } catch (IOException e) {
             // The journal has the commit. It must stay as it is until the next start repeats this.
