@@ -393,8 +393,8 @@ final class Server {
      * for slow followers.
      */
     void snapshotTaken(Snapshot snapshot, long keepAfter) {
-        if (snapshot.index() < snapshotIndex) {
-            return;
+        if (snapshot.index() < snapshotIndex || snapshot.index() > commitIndex) {
+            return; // a state on disk is ahead of the commit index if it has restored a snapshot before the log
         }
         snapshotIndex = snapshot.index();
         long upTo = Math.min(snapshotIndex, Math.max(snapshotIndex - config.trailingEntries(), keepAfter));

@@ -1,7 +1,10 @@
 package io.raftkit.memory;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.LogId;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.SnapshotStore;
@@ -38,6 +41,9 @@ public final class MemorySnapshotStore implements SnapshotStore {
     /** The partly received snapshot. */
     private @Nullable Received received;
 
+    /** The node that has last claimed the store, as named in errors; null if none has. */
+    private @Nullable String owner;
+
     private record Received(Snapshot announced, ByteArrayOutputStream state) {}
 
     private record Held(Snapshot snapshot, Bytes state) {
@@ -66,6 +72,17 @@ public final class MemorySnapshotStore implements SnapshotStore {
     @Override
     public boolean isDurable() {
         return isDurable;
+    }
+
+    /** Refuses another node or group once the store holds a snapshot. */
+    @Override
+    public synchronized void claim(GroupId group, NodeId node) {
+        String next = node + " in group " + group;
+        if (owner != null && !owner.equals(next) && !committed.isEmpty()) {
+            throw new StorageException(
+                    "these snapshots belong to " + owner + ", not to " + next + ": give each node its own store");
+        }
+        owner = next;
     }
 
     @Override

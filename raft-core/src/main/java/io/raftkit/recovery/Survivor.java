@@ -19,15 +19,16 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.StoreCheck;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
-import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Recover one survivor only: the one with the greatest {@link Evidence}. Writes that only the lost members had are
  * missing in it. Its last entries may be writes whose clients never got an answer.
+ *
+ * <p>For a server without a snapshot store, pass a new {@code MemorySnapshotStore}. Servers that join the new cluster
+ * begin with a snapshot, so those with a durable log need a durable snapshot store or a state on disk.
  */
 public final class Survivor implements AutoCloseable {
     private final LogStore log;
@@ -70,10 +74,11 @@ public final class Survivor implements AutoCloseable {
         this.log = log;
         this.snapshots = snapshots;
         try {
-            long stateIndex = onDisk == null ? 0 : ReplicatedState.indexOnDisk(onDisk);
+            StatePosition position = onDisk == null ? null : StatePosition.of(onDisk);
+            long stateIndex = StoreCheck.indexOfOwn(position, group, self);
             RecoveredLog recovered =
                     log.recover(new LogStore.Context(group, self, loops.open("recovery"), listener(), stateIndex));
-            Snapshot latest = latest(snapshots, group, self);
+            Snapshot latest = new StoreCheck(self, log, recovered, position).latestOfOwn(snapshots, group);
             Snapshot snapshot = onDisk == null ? latest : ReplicatedState.beginning(onDisk, recovered, latest);
             RecoveredState state = new RecoveredState(recovered, snapshot, List.of(), null);
             RaftCore core = RaftCore.recover(self, RaftConfig.DEFAULTS, state, () -> 0, 0);
@@ -108,15 +113,6 @@ public final class Survivor implements AutoCloseable {
                 diskFull.complete(null);
             }
         };
-    }
-
-    private static @Nullable Snapshot latest(SnapshotStore snapshots, GroupId group, NodeId self) {
-        try {
-            snapshots.claim(group, self);
-            return snapshots.latest().orElse(null);
-        } catch (IOException e) {
-            throw new StorageException("the snapshots cannot be read: " + e.getMessage(), e);
-        }
     }
 
     private static Evidence evidence(NodeStatus status, RecoveredLog log, @Nullable Snapshot snapshot) {

@@ -27,6 +27,7 @@ final class HealthCheck {
     private final Applier applier;
     private final Peers peers;
     private final ReplicaComparison comparison;
+    private final SnapshotInstaller installer;
 
     @Inject
     HealthCheck(
@@ -35,13 +36,15 @@ final class HealthCheck {
             Availability availability,
             Applier applier,
             Peers peers,
-            ReplicaComparison comparison) {
+            ReplicaComparison comparison,
+            SnapshotInstaller installer) {
         this.settings = settings;
         this.lifecycle = lifecycle;
         this.availability = availability;
         this.applier = applier;
         this.peers = peers;
         this.comparison = comparison;
+        this.installer = installer;
     }
 
     /** From any thread. */
@@ -70,6 +73,10 @@ final class HealthCheck {
         String exclusion = availability.exclusion();
         if (exclusion != null) {
             return exclusion;
+        }
+        String refusal = installer.refusal(status);
+        if (refusal != null) {
+            return refusal;
         }
         if (applier.isRestoring()) {
             return settings + " is restoring a snapshot";

@@ -13,6 +13,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.request.StartedNode;
+import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,7 @@ interface NodeComponent extends StartedNode {
                 @BindsInstance NodeSettings settings,
                 @BindsInstance NodeLoops loops,
                 @BindsInstance RecoveredLog log,
+                @BindsInstance StateOwner owner,
                 @BindsInstance RaftCore core);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkit.runtime;
 
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.Durability;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.LogStore;
@@ -18,4 +19,9 @@ public record NodePorts(
         Transport transport,
         EventLoops loops,
         NodeListener listener,
-        Admission admission) {}
+        Admission admission) {
+    /** Which of the stores outlast the process. */
+    public Durability durability() {
+        return Durability.of(log, snapshots, application.isOnDisk());
+    }
+}

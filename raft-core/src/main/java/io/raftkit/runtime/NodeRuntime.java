@@ -2,7 +2,6 @@ package io.raftkit.runtime;
 
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.consensus.RecoveredState;
-import io.raftkit.error.StorageException;
 import io.raftkit.libraries.Library;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
@@ -17,12 +16,13 @@ import io.raftkit.runtime.request.CommandCheck;
 import io.raftkit.runtime.request.CommandLimit;
 import io.raftkit.runtime.request.NodeSessionLink;
 import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.session.StateOwner;
+import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.Transport;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -89,18 +89,21 @@ public final class NodeRuntime implements AutoCloseable {
         if (commandLimit.isContradictory()) {
             LOG.warn("{} will refuse some commands: {}", settings, commandLimit);
         }
+        ports.durability().warning().ifPresent(warning -> LOG.warn("{} {}", settings, warning));
         try {
             // Recover from the stores: nothing is sent or received yet.
             ApplicationState application = ports.application();
             NodeLoops loops = new NodeLoops(ports.loops(), ports.transport(), settings);
+            StatePosition position = StatePosition.of(application);
             RecoveredLog log = ports.log()
                     .recover(new LogStore.Context(
                             settings.group(),
                             settings.self(),
                             loops.disk(),
                             early.diskPolicy(),
-                            ReplicatedState.indexOnDisk(application)));
-            Snapshot latest = latestSnapshot();
+                            StoreCheck.indexOfOwn(position, settings.group(), settings.self())));
+            Snapshot latest = new StoreCheck(settings.self(), ports.log(), log, position)
+                    .latestOfOwn(ports.snapshots(), settings.group());
             application.claim(settings.toString(), latest != null);
             isMachineClaimed = true;
             String address = settings.endpoint().address();
@@ -113,13 +116,14 @@ public final class NodeRuntime implements AutoCloseable {
                     settings.levels());
             RaftCore core = RaftCore.recover(
                     settings.self(),
-                    application.isOnDisk() ? withoutTrailingEntries(settings.config()) : settings.config(),
+                    configOfCore(),
                     state,
                     settings.random(),
                     loops.raft().nanoTime());
 
             // Create the other parts, which has no effects.
-            NodeComponent wired = DaggerNodeComponent.factory().create(ports, early, settings, loops, log, core);
+            StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
+            NodeComponent wired = DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, core);
             early.lifecycle().onFailure(cause -> failed(wired, cause));
             early.diskPolicy()
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
@@ -146,9 +150,12 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** The log behind a state on disk is limited in bytes only, see {@code StateCommitter}. */
-    private static RaftConfig withoutTrailingEntries(RaftConfig config) {
-        return config.toBuilder().trailingEntries(Long.MAX_VALUE).build();
+    /** No number of entries limits a log that is kept whole, or behind a state on disk: see {@code StateCommitter}. */
+    private RaftConfig configOfCore() {
+        RaftConfig config = settings.config();
+        return ports.application().isOnDisk() || ports.durability().keepsWholeLog()
+                ? config.toBuilder().trailingEntries(Long.MAX_VALUE).build()
+                : config;
     }
 
     /** Watches the loops that run application code from the disk loop, which runs none. */
@@ -168,15 +175,6 @@ public final class NodeRuntime implements AutoCloseable {
             if (early.availability().isLeader()) {
                 var unused = started.changes().transferLeadership(null, false);
             }
-        }
-    }
-
-    private @Nullable Snapshot latestSnapshot() {
-        try {
-            ports.snapshots().claim(settings.group(), settings.self());
-            return ports.snapshots().latest().orElse(null);
-        } catch (IOException e) {
-            throw new StorageException(settings + ": the snapshots cannot be read: " + e.getMessage(), e);
         }
     }
 

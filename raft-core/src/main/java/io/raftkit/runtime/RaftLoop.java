@@ -21,7 +21,6 @@ import io.raftkit.runtime.request.PendingChanges;
 import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.SessionExpiry;
-import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver.Stage;
@@ -46,7 +45,7 @@ final class RaftLoop implements Effect.Visitor {
     private final Peers peers;
     private final Replicator replicator;
     private final SnapshotSender snapshotSender;
-    private final SnapshotReceiver snapshotReceiver;
+    private final SnapshotInstaller snapshotInstaller;
     private final PendingProposals proposals;
     private final PendingReads reads;
     private final PendingChanges changes;
@@ -79,7 +78,7 @@ final class RaftLoop implements Effect.Visitor {
             Peers peers,
             Replicator replicator,
             SnapshotSender snapshotSender,
-            SnapshotReceiver snapshotReceiver,
+            SnapshotInstaller snapshotInstaller,
             PendingProposals proposals,
             PendingReads reads,
             PendingChanges changes,
@@ -100,7 +99,7 @@ final class RaftLoop implements Effect.Visitor {
         this.peers = peers;
         this.replicator = replicator;
         this.snapshotSender = snapshotSender;
-        this.snapshotReceiver = snapshotReceiver;
+        this.snapshotInstaller = snapshotInstaller;
         this.proposals = proposals;
         this.reads = reads;
         this.changes = changes;
@@ -127,6 +126,9 @@ final class RaftLoop implements Effect.Visitor {
 
     private void drain() {
         for (Input input : inbox.take()) {
+            if (input instanceof Input.SnapshotReceived snapshot && snapshotInstaller.postpones(snapshot)) {
+                continue;
+            }
             step(input);
             if (input instanceof Input.Tick) {
                 gauges.measure(core, raft.nanoTime());
@@ -269,7 +271,7 @@ final class RaftLoop implements Effect.Visitor {
 
     @Override
     public void fetchSnapshot(Effect.FetchSnapshot effect) {
-        snapshotReceiver.onOffer(effect);
+        snapshotInstaller.onOffer(effect, status);
     }
 
     @Override

@@ -69,7 +69,8 @@ public interface DurableStateMachine extends StateMachine {
     /**
      * Replaces the state by one written by {@link Capture#writeTo}. The node commits it directly afterwards. After a
      * crash before that, the state must be the previous one, or new, with an empty position: the node has a snapshot to
-     * restore again.
+     * restore again. If its snapshot store is not {@linkplain SnapshotStore#isDurable durable}, it has none, and starts
+     * only with the previous state.
      */
     @Override
     void restore(InputStream source) throws IOException;

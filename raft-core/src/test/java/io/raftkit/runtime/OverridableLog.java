@@ -39,6 +39,11 @@ abstract class OverridableLog implements LogStore {
     }
 
     @Override
+    public boolean isDurable() {
+        return log.isDurable();
+    }
+
+    @Override
     public void close() {
         log.close();
     }

@@ -328,6 +328,20 @@ public final class Applier {
         loops.apply().execute(lifecycle.guard(() -> restore(snapshot)));
     }
 
+    /**
+     * Restores a received snapshot that the core does not know yet; a state on disk has committed it when {@code done}
+     * runs. The leader offers only snapshots of committed entries.
+     */
+    public void restoreAheadOfLog(Snapshot snapshot, Runnable done) {
+        loops.apply()
+                .execute(lifecycle.guard(() -> committer.whenIdle(() -> {
+                    restore(snapshot);
+                    if (lastApplied >= snapshot.index()) {
+                        done.run();
+                    }
+                })));
+    }
+
     private void restore(Snapshot snapshot) {
         committer.whenIdle(() -> {
             if (snapshot.index() <= lastApplied) {

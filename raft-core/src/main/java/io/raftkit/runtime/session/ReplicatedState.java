@@ -37,15 +37,18 @@ public final class ReplicatedState {
     private final EventFeed events;
     private final RunChecksums checksums;
     private final Consumer<Bytes> publisher;
+    private final @Nullable StateOwner owner;
     private SessionTable sessions = new SessionTable();
 
-    /** A state that is not compared with that of other members. */
+    /** A state that belongs to no node, and is not compared with that of other members. */
     public ReplicatedState(ApplicationState application, EventFeed events) {
-        this(application, events, new RunChecksums(false));
+        this(application, events, new RunChecksums(false), null);
     }
 
     @Inject
-    ReplicatedState(ApplicationState application, EventFeed events, RunChecksums checksums) {
+    ReplicatedState(
+            ApplicationState application, EventFeed events, RunChecksums checksums, @Nullable StateOwner owner) {
+        this.owner = owner;
         this.application = application;
         this.machine = application.machine();
         this.events = events;
@@ -132,7 +135,7 @@ public final class ReplicatedState {
 
     /** The position that a durable state machine must commit together with the state. */
     public Bytes position(SnapshotMetadata metadata) {
-        return new StatePosition(metadata, sessions).encode();
+        return new StatePosition(metadata, sessions, owner).encode();
     }
 
     /** Continues with the state on disk, if that is the one after {@code last}. */
@@ -143,12 +146,6 @@ public final class ReplicatedState {
         }
         sessions = stored.sessions();
         return true;
-    }
-
-    /** The last entry that the state on disk contains; 0 if there is none. */
-    public static long indexOnDisk(ApplicationState application) {
-        StatePosition stored = StatePosition.of(application);
-        return stored == null ? 0 : stored.metadata().lastIncluded().index();
     }
 
     /**

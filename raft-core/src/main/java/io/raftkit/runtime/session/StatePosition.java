@@ -18,17 +18,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * The position that the node stores in each commit of a {@link DurableStateMachine}: the last entry that the state
  * contains, and the sessions of clients if the cluster uses them. Both must be captured at the same moment as the
- * state.
+ * state. The owner follows at the end, where earlier versions neither write nor read it.
  */
-record StatePosition(SnapshotMetadata metadata, SessionTable sessions) {
+public final class StatePosition {
     private static final int VERSION = 1;
 
+    private final SnapshotMetadata metadata;
+    private final SessionTable sessions;
+    private final @Nullable StateOwner owner;
+
+    StatePosition(SnapshotMetadata metadata, SessionTable sessions, @Nullable StateOwner owner) {
+        this.metadata = metadata;
+        this.sessions = sessions;
+        this.owner = owner;
+    }
+
     /**
-     * The position of the state on disk, as a snapshot without content; null if the state machine has none.
+     * The position of the state on disk; null if the state machine has none.
      *
      * @throws StorageException if the state machine returns bytes that no commit was given
      */
-    static @Nullable StatePosition of(ApplicationState application) {
+    public static @Nullable StatePosition of(ApplicationState application) {
         Bytes stored = application.storedPosition();
         if (stored.isEmpty()) {
             return null;
@@ -40,7 +50,21 @@ record StatePosition(SnapshotMetadata metadata, SessionTable sessions) {
         }
     }
 
-    Snapshot asSnapshot() {
+    SnapshotMetadata metadata() {
+        return metadata;
+    }
+
+    SessionTable sessions() {
+        return sessions;
+    }
+
+    /** The node that has committed the state; null if that was an earlier version. */
+    public @Nullable StateOwner owner() {
+        return owner;
+    }
+
+    /** The position as a snapshot without content. */
+    public Snapshot asSnapshot() {
         return new Snapshot(metadata, 0, 0);
     }
 
@@ -57,6 +81,9 @@ record StatePosition(SnapshotMetadata metadata, SessionTable sessions) {
             configuration.writeTo(target);
             if (hasSessions(metadata)) {
                 sessions.encode().writeTo(target);
+            }
+            if (owner != null) {
+                owner.writeTo(target);
             }
         } catch (IOException e) {
             throw new IllegalStateException("writing to memory failed", e);
@@ -75,7 +102,8 @@ record StatePosition(SnapshotMetadata metadata, SessionTable sessions) {
         long configurationIndex = source.readLong();
         Configuration configuration = Configuration.decode(Bytes.wrap(source.readNBytes(source.readInt())));
         SnapshotMetadata metadata = new SnapshotMetadata(last, configurationIndex, configuration, timestamp);
-        return new StatePosition(metadata, hasSessions(metadata) ? SessionTable.decode(source) : new SessionTable());
+        SessionTable sessions = hasSessions(metadata) ? SessionTable.decode(source) : new SessionTable();
+        return new StatePosition(metadata, sessions, source.available() > 0 ? StateOwner.readFrom(source) : null);
     }
 
     private static boolean hasSessions(SnapshotMetadata metadata) {

@@ -123,7 +123,7 @@ public final class SnapshotReceiver {
         }
         if (current == null) {
             wanted = store.incomplete()
-                    .filter(partial -> isFollowedByLog(partial, offer))
+                    .filter(partial -> isOfSameCluster(partial, offer.snapshot()) && isFollowedByLog(partial, offer))
                     .orElse(wanted);
         }
         close();
@@ -141,6 +141,13 @@ public final class SnapshotReceiver {
 
     private boolean isUsable(Download current, Message.InstallSnapshot offer) {
         return isFollowedByLog(current.snapshot(), offer) && !current.isAbandoned(bulk.nanoTime());
+    }
+
+    private static boolean isOfSameCluster(Snapshot one, Snapshot other) {
+        return one.metadata()
+                .configuration()
+                .clusterId()
+                .equals(other.metadata().configuration().clusterId());
     }
 
     /** Whether the leader's log contains the entries that follow the snapshot. */

@@ -24,9 +24,11 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -68,6 +70,12 @@ public final class SnapshotSender {
     private final Map<NodeId, Snapshot> offered = new HashMap<>();
 
     private final Map<NodeId, Long> confirmedBytes = new HashMap<>();
+
+    /**
+     * Followers that are up, but have not answered the last offer: they may refuse snapshots, or be unable to store
+     * them. They get the same offer until they answer, or a state on disk would be written again and again for nothing.
+     */
+    private final Set<NodeId> unanswered = new HashSet<>();
 
     /** By requester; the one served last is at the end. */
     private final Map<NodeId, Transfer> transfers = new LinkedHashMap<>();
@@ -135,9 +143,16 @@ public final class SnapshotSender {
                 LOG.warn("{} cannot read the snapshot to offer to {}, and will try again", settings, effect.to(), e);
                 return;
             }
-            if (latest.isPresent() && latest.get().index() >= first - 1) {
+            boolean isUp = silentNanos < electionTimeout;
+            if (!isUp) {
+                unanswered.remove(effect.to());
+            }
+            if (latest.isPresent() && (latest.get().index() >= first - 1 || unanswered.contains(effect.to()))) {
                 offer(effect, latest.get(), first);
-            } else if (silentNanos < electionTimeout) {
+                if (isUp) {
+                    unanswered.add(effect.to());
+                }
+            } else if (isUp) {
                 request(first - 1, take);
             }
         });
@@ -173,6 +188,7 @@ public final class SnapshotSender {
     /** Notes how much of the offered snapshot a follower has received. */
     public void onResponse(NodeId from, Message.InstallSnapshotResponse response) {
         onBulkLoop(() -> {
+            unanswered.remove(from);
             if (response.installed()) {
                 offered.remove(from);
                 confirmedBytes.remove(from);
@@ -207,6 +223,7 @@ public final class SnapshotSender {
     public void stopOffering() {
         onBulkLoop(() -> {
             offered.clear();
+            unanswered.clear();
             confirmedBytes.clear();
             neededLog.clear();
         });

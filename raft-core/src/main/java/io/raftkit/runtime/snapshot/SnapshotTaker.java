@@ -13,6 +13,7 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.state.Durability;
 import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
@@ -51,6 +52,7 @@ public final class SnapshotTaker {
     private final StateCommitter committer;
     private final SnapshotPolicy policy;
     private final ReplicatedState state;
+    private final Durability durability;
     private final NodeLoops loops;
     private final NodeSettings settings;
     private final Inbox inbox;
@@ -85,6 +87,7 @@ public final class SnapshotTaker {
             StateCommitter committer,
             SnapshotPolicy policy,
             ReplicatedState state,
+            Durability durability,
             NodeLoops loops,
             NodeSettings settings,
             Inbox inbox,
@@ -95,6 +98,7 @@ public final class SnapshotTaker {
         this.committer = committer;
         this.policy = policy;
         this.state = state;
+        this.durability = durability;
         this.loops = loops;
         this.settings = settings;
         this.inbox = inbox;
@@ -180,6 +184,9 @@ public final class SnapshotTaker {
      * applied since the last one. Ignores the policy, and keeps no entries for slow followers.
      */
     public void compactLog(Supplier<SnapshotMetadata> metadata) {
+        if (durability.keepsWholeLog()) {
+            return;
+        }
         Snapshot newest = last;
         if (newest != null && entries == 0) {
             inbox.offer(new Input.SnapshotTaken(newest, newest.index()));
@@ -219,7 +226,9 @@ public final class SnapshotTaker {
             Throwable failure = null;
             try {
                 taken = writer.write(of, capture, expected);
-                if (!committer.isDurable()) { // otherwise the log is compacted after a commit
+                if (durability.keepsWholeLog()) {
+                    reportWithoutCompaction(taken);
+                } else if (!committer.isDurable()) { // otherwise the log is compacted after a commit
                     inbox.offer(new Input.SnapshotTaken(taken, keepAfter));
                 }
                 reporter.snapshotTaken(taken);
@@ -239,6 +248,22 @@ public final class SnapshotTaker {
                 takeNext(metadata);
             }));
         });
+    }
+
+    /**
+     * Tells the core of a snapshot that is not durable. The core acknowledges the entries in a snapshot as durable, so
+     * this waits until they are durable in the log.
+     */
+    private void reportWithoutCompaction(Snapshot taken) {
+        if (committer.isLogDurableTo(taken.index())) {
+            inbox.offer(new Input.SnapshotTaken(taken, 0));
+            return;
+        }
+        loops.apply().schedule(settings.config().heartbeatInterval().toNanos(), lifecycle.guard(() -> {
+            if (last == null || last.index() <= taken.index()) { // otherwise a later one waits
+                reportWithoutCompaction(taken);
+            }
+        }));
     }
 
     /** The outcome of an attempt: one of the two is null. */

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *   applied        1 ...................... 90     a commit is due: wait for 90
  * </pre>
  *
- * <p>All methods but {@link #logIsDurableTo} run on the apply loop.
+ * <p>All methods but {@link #logIsDurableTo} and {@link #isLogDurableTo} run on the apply loop.
  */
 @NodeScope
 public final class StateCommitter {
@@ -137,6 +137,11 @@ public final class StateCommitter {
         if (isWaitingForLog) {
             loops.apply().execute(lifecycle.guard(this::commitIfPossible));
         }
+    }
+
+    /** Whether the node's own log is durable up to an entry that was applied. From any thread. */
+    boolean isLogDurableTo(long index) {
+        return index <= durableIndex;
     }
 
     /** Counts applied entries, and commits the state if that is due. */

@@ -71,8 +71,8 @@ public final class TestClusterBuilder<S> {
     }
 
     /**
-     * Opens the snapshots of a node; default a store in memory, which survives restarts within this cluster and is
-     * therefore {@linkplain MemorySnapshotStore#treatedAsDurable treated as durable}.
+     * Opens the snapshots of a node; default a store in memory, which survives restarts within this cluster. Beside
+     * your {@link #log}, it is therefore {@linkplain MemorySnapshotStore#treatedAsDurable treated as durable}.
      */
     public TestClusterBuilder<S> snapshots(PerNode<? extends SnapshotStore> value) {
         snapshots = value;
@@ -125,11 +125,13 @@ public final class TestClusterBuilder<S> {
                 .mapToObj(number -> endpoint(NodeId.of("n" + number)))
                 .toList();
         MemoryNetwork network = new MemoryNetwork();
+        Supplier<SnapshotStore> inMemory =
+                logs == null ? MemorySnapshotStore::new : MemorySnapshotStore::treatedAsDurable;
         NodeRecipe<S> recipe = new NodeRecipe<>(
                 stateMachines,
                 wrapper,
                 logs == null ? onePerNode(MemoryLogStore::new) : logs,
-                snapshots == null ? onePerNode(MemorySnapshotStore::treatedAsDurable) : snapshots,
+                snapshots == null ? onePerNode(inMemory) : snapshots,
                 transports == null ? (PerNode<Transport>) network::transport : transports,
                 configured(config).andThen(settings));
         return new TestCluster<>(members, recipe, waitLimit).startAll();

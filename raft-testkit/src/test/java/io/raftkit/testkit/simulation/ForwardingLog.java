@@ -42,6 +42,11 @@ class ForwardingLog implements LogStore {
     }
 
     @Override
+    public boolean isDurable() {
+        return log.isDurable();
+    }
+
+    @Override
     public void close() {
         log.close();
     }

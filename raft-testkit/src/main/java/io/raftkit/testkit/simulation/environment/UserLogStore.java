@@ -236,6 +236,11 @@ public final class UserLogStore implements CrashableLogStore {
     }
 
     @Override
+    public boolean isDurable() {
+        return store.isDurable();
+    }
+
+    @Override
     public void close() {
         if (detached) {
             store.close();

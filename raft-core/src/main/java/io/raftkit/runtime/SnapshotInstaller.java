@@ -1,0 +1,94 @@
+package io.raftkit.runtime;
+
+import io.raftkit.consensus.Effect;
+import io.raftkit.consensus.Input;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.node.Inbox;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.snapshot.SnapshotReceiver;
+import io.raftkit.runtime.state.Durability;
+import jakarta.inject.Inject;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides whether and when another node's snapshot replaces this node's log. Runs on the raft loop.
+ *
+ * <pre>
+ *   log       snapshots   state   order
+ *   durable   in memory   heap    the offer is refused
+ *   durable   in memory   disk    receive, restore and commit the state, reset the log
+ *   all others                    receive, reset the log, restore the state
+ * </pre>
+ */
+@NodeScope
+final class SnapshotInstaller {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
+
+    private final Durability durability;
+    private final SnapshotReceiver receiver;
+    private final Applier applier;
+    private final Inbox inbox;
+    private final NodeSettings settings;
+
+    /** The last offer that was refused; null if none was. */
+    private volatile Effect.@Nullable FetchSnapshot refused;
+
+    /** The last entry of the snapshot that the state was last told to restore ahead of the log. */
+    private long restoring;
+
+    @Inject
+    SnapshotInstaller(
+            Durability durability, SnapshotReceiver receiver, Applier applier, Inbox inbox, NodeSettings settings) {
+        this.durability = durability;
+        this.receiver = receiver;
+        this.applier = applier;
+        this.inbox = inbox;
+        this.settings = settings;
+    }
+
+    /** Fetches the snapshot that the leader offers, or refuses it. The leader repeats the offer with each heartbeat. */
+    void onOffer(Effect.FetchSnapshot offer, NodeStatus status) {
+        if (!durability.keepsWholeLog()) {
+            receiver.onOffer(offer);
+            return;
+        }
+        if (refusal(status) == null) {
+            LOG.warn("{}", describe(offer));
+        }
+        refused = offer;
+    }
+
+    /** Why this node cannot catch up; null if it has refused no snapshot, or got the entries since. From any thread. */
+    @Nullable
+    String refusal(NodeStatus status) {
+        Effect.FetchSnapshot offer = refused;
+        return offer != null && status.commitIndex() < offer.message().firstIndex() - 1 ? describe(offer) : null;
+    }
+
+    private String describe(Effect.FetchSnapshot offer) {
+        return settings + " cannot catch up: the log of " + offer.from() + " begins at entry "
+                + offer.message().firstIndex() + ", and " + settings + " refuses its snapshot, which would replace a"
+                + " durable log and be lost at the next restart. Restart " + settings
+                + " with a durable snapshot store, such as FileSnapshotStore";
+    }
+
+    /**
+     * Whether the core must not see this input yet, because only the state on disk can make the snapshot durable. The
+     * input returns to the inbox when the state is committed.
+     */
+    boolean postpones(Input.SnapshotReceived received) {
+        long index = received.snapshot().index();
+        if (!durability.logOutlastsSnapshots() || applier.lastApplied() >= index) {
+            return false;
+        }
+        if (index > restoring) { // otherwise the leader has repeated its offer
+            restoring = index;
+            applier.restoreAheadOfLog(received.snapshot(), () -> inbox.offer(received));
+        }
+        return true;
+    }
+}
