@@ -7,8 +7,8 @@ import java.util.function.Function;
  * Converts values to bytes and back. Commands stay in the log: a later version of the application must still read those
  * that earlier ones have written.
  *
- * <p>{@link #encode} and {@link #decode} are enough for any format. The other methods concern only commands, and let
- * their types change from one {@code RaftNodeBuilder.applicationVersion} to the next.
+ * <p>{@link #encode} and {@link #decode} are enough for any format. The other methods let the types of
+ * commands change from one {@code RaftNodeBuilder.applicationVersion} to the next.
  */
 public interface Codec<T> {
     /** Text, as UTF-8. */
@@ -58,6 +58,7 @@ public interface Codec<T> {
     /**
      * Reads a command that an earlier version of the application has checked. Like {@link #decode}, but ignores unknown
      * fields at any depth, because they have been removed since. Unknown types and enum constants are still refused.
+     * Clients read results with it too, because those may come from another version.
      *
      * @throws IllegalArgumentException if the bytes do not encode such a value; the message names type and field
      */

@@ -1,67 +1,108 @@
 package io.raftkit.typed;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.raftkit.model.Bytes;
-import java.io.IOException;
+import io.raftkit.typed.json.Jackson2Mapper;
+import io.raftkit.typed.json.Jackson3Mapper;
+import io.raftkit.typed.json.MappedCodec;
+import java.lang.reflect.Type;
 
 /**
- * Values as JSON, by Jackson, which your project must have on its class path ({@code jackson-databind}). Records need
- * no annotations. A sealed interface is written with the name of the record, for instance {@code {"type":"Deposit",
- * "account":"a","amount":5}}, so do not rename records whose commands are in a log.
+ * Values as JSON, by Jackson 2 or Jackson 3: your project must have either {@code jackson-databind} on its class path.
+ * Records need no annotations. A sealed interface is written with the name of the record, for instance
+ * {@code {"type":"Deposit","account":"a","amount":5}}, so do not rename records whose commands are in a log.
+ *
+ * <p>Fields may be records, sealed interfaces, enums, primitives, strings, {@link Bytes}, values of {@code java.time},
+ * optionals, arrays, collections, maps, and other classes that Jackson can read. Sets and maps keep their order. A
+ * missing field is null, an empty optional, 0 or false. Objects and arrays nest at most 100 deep.
  */
 public final class JsonCodec<T> implements Codec<T> {
-    /** Adds the name of the record to the values of a sealed interface. */
-    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
-    private interface Named {}
+    // This class must load and its callers must compile with either Jackson alone. So it uses no Jackson class but for
+    // passing it on, and the methods for a mapper of Jackson 3 are in Jackson3Codec instead of overloads here.
+    private final Codec<T> codec;
 
-    private final ObjectMapper json;
-    private final Class<T> type;
-
-    private JsonCodec(ObjectMapper json, Class<T> type) {
-        this.json = json;
-        this.type = type;
+    private JsonCodec(Codec<T> codec) {
+        this.codec = codec;
     }
 
-    /** A codec for a record, a sealed interface of records, or a simple type such as {@code Long}. */
+    /**
+     * A codec for a record, a sealed interface of records, or a simple type such as {@code Long}. It uses Jackson 2 if
+     * that is on the class path, and otherwise Jackson 3, with the same format.
+     *
+     * @throws IllegalArgumentException if values of the type could not be read back; the message names the field
+     * @throws IllegalStateException if Jackson is missing
+     */
     public static <T> JsonCodec<T> of(Class<T> type) {
-        JsonMapper.Builder builder = JsonMapper.builder();
-        if (type.isSealed()) {
-            builder.addMixIn(type, Named.class).registerSubtypes(type.getPermittedSubclasses());
-        }
-        return new JsonCodec<>(builder.build(), type);
+        return standard(type);
     }
 
-    /** A codec with your own mapper. */
+    /** Like {@link #of(Class)}, for a type such as {@code List<Transfer>}. */
+    public static <T> JsonCodec<T> of(GenericType<T> type) {
+        return standard(type.type());
+    }
+
+    /**
+     * A codec with your own mapper of Jackson 2; for Jackson 3, see {@link Jackson3Codec}. Configure the mapper first.
+     * The codec does not change it, but adds what it lacks to a copy.
+     *
+     * @throws IllegalArgumentException if values of the type could not be read back; the message names the field
+     */
     public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
-        return new JsonCodec<>(mapper, type);
+        return new JsonCodec<>(MappedCodec.custom(type, Jackson2Mapper.of(mapper)));
+    }
+
+    /** Like {@link #of(Class, ObjectMapper)}, for a type such as {@code List<Transfer>}. */
+    public static <T> JsonCodec<T> of(GenericType<T> type, ObjectMapper mapper) {
+        return new JsonCodec<>(MappedCodec.custom(type.type(), Jackson2Mapper.of(mapper)));
+    }
+
+    private static <T> JsonCodec<T> standard(Type type) {
+        if (isPresent("com.fasterxml.jackson.databind.ObjectMapper")) {
+            return new JsonCodec<>(MappedCodec.standard(type, Jackson2Mapper.standard(type)));
+        }
+        if (isPresent("tools.jackson.databind.ObjectMapper")) {
+            return new JsonCodec<>(MappedCodec.standard(type, Jackson3Mapper.standard(type)));
+        }
+        throw new IllegalStateException("JsonCodec needs Jackson: add the dependency"
+                + " com.fasterxml.jackson.core:jackson-databind or tools.jackson.core:jackson-databind");
+    }
+
+    private static boolean isPresent(String className) {
+        try {
+            Class.forName(className, false, JsonCodec.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
     }
 
     @Override
     public Bytes encode(T value) {
-        if (value == null) {
-            throw new IllegalArgumentException("a " + type.getSimpleName() + " must not be null");
-        }
-        try {
-            // By the declared type: only that makes Jackson add the name of the record.
-            return Bytes.wrap(json.writerFor(type).writeValueAsBytes(value));
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(value + " cannot be written as JSON: " + e.getMessage(), e);
-        }
+        return codec.encode(value);
     }
 
     @Override
     public T decode(Bytes encoded) {
-        try {
-            T value = json.readValue(encoded.asInputStream(), type);
-            if (value == null) {
-                throw new IllegalArgumentException("not a " + type.getSimpleName() + " as JSON: null");
-            }
-            return value;
-        } catch (IOException e) {
-            throw new IllegalArgumentException("not a " + type.getSimpleName() + " as JSON: " + e.getMessage(), e);
-        }
+        return codec.decode(encoded);
+    }
+
+    @Override
+    public int check(Bytes encoded) {
+        return codec.check(encoded);
+    }
+
+    @Override
+    public T decodeEarlier(Bytes encoded) {
+        return codec.decodeEarlier(encoded);
+    }
+
+    @Override
+    public T decodeLegacy(Bytes encoded) {
+        return codec.decodeLegacy(encoded);
+    }
+
+    @Override
+    public boolean isThreadSafe() {
+        return codec.isThreadSafe();
     }
 }

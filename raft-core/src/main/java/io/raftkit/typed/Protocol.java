@@ -62,6 +62,7 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
      * @throws ResultLostException if it has applied the command, but could not encode the result
      */
     public R result(Bytes answer) {
-        return results.decode(Answers.result(answer));
+        // The command has been applied, so a field that a later version has added to its result is no reason to fail.
+        return results.decodeEarlier(Answers.result(answer));
     }
 }

@@ -33,6 +33,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SliceRule;
+import io.raftkit.typed.ProtobufCodec;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
@@ -214,7 +215,8 @@ class ArchitectureTest {
 
     @Test
     void onlyTheCodecTouchesProtobuf() {
-        DescribedPredicate<JavaClass> codec = resideInAPackage(ROOT + ".codec..");
+        DescribedPredicate<JavaClass> codec =
+                resideInAPackage(ROOT + ".codec..").or(JavaClass.Predicates.belongToAnyOf(ProtobufCodec.class));
         DescribedPredicate<JavaClass> protobuf = resideInAPackage("com.google.protobuf..");
         noClasses().that(not(codec)).should().dependOnClassesThat(protobuf).check(ALL);
         assertThat(OURS.that(codec))

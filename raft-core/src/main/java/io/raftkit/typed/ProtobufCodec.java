@@ -1,0 +1,239 @@
+package io.raftkit.typed;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.GenericDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import com.google.protobuf.WireFormat;
+import io.raftkit.model.Bytes;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Protobuf messages in their binary format.
+ *
+ * <pre>{@code
+ * Codec<Command> commands = ProtobufCodec.of(Command.getDefaultInstance())
+ *         .since(2, Deposit.getDescriptor().findFieldByName("note"));
+ * }</pre>
+ *
+ * <p>Unlike protobuf itself, it refuses unknown fields and enum values, because other nodes may know them and act on
+ * them. A field whose number is {@code reserved} counts as removed, and is dropped. Extensions count as unknown.
+ * Messages nest at most 100 deep.
+ */
+public final class ProtobufCodec<T extends Message> implements Codec<T> {
+    /** Levels of messages. Part of the format: all nodes must accept the same commands. */
+    private static final int MAX_DEPTH = 100;
+
+    private static final String TOO_DEEP = "messages are nested more than " + MAX_DEPTH + " deep";
+
+    private final Descriptor type;
+    private final Parser<T> parser;
+    private final Map<GenericDescriptor, Integer> versions;
+
+    private ProtobufCodec(Descriptor type, Parser<T> parser, Map<GenericDescriptor, Integer> versions) {
+        this.type = type;
+        this.parser = parser;
+        this.versions = versions;
+    }
+
+    /** A codec for messages of the same type as {@code prototype}, usually {@code Command.getDefaultInstance()}. */
+    @SuppressWarnings("unchecked") // the parser of a message creates its class
+    public static <T extends Message> ProtobufCodec<T> of(T prototype) {
+        return new ProtobufCodec<>(
+                prototype.getDescriptorForType(), (Parser<T>) prototype.getParserForType(), Map.of());
+    }
+
+    /**
+     * A codec that also knows which version of the application introduces a field, a type of message, an enum or an
+     * enum value. It is the counterpart of {@link Since} for generated classes.
+     *
+     * @throws IllegalArgumentException if the version is below 1, or {@code addition} is of another kind
+     */
+    public ProtobufCodec<T> since(int version, GenericDescriptor addition) {
+        Objects.requireNonNull(addition, "addition is null: check the name by which it was looked up");
+        if (version < 1) {
+            throw new IllegalArgumentException("the version must be 1 or higher, but is " + version);
+        }
+        if (!(addition instanceof FieldDescriptor
+                || addition instanceof Descriptor
+                || addition instanceof EnumDescriptor
+                || addition instanceof EnumValueDescriptor)) {
+            throw new IllegalArgumentException(
+                    addition.getFullName() + " is not a field, a type of message, an enum or an enum value");
+        }
+        Map<GenericDescriptor, Integer> extended = new HashMap<>(versions);
+        extended.put(addition, version);
+        return new ProtobufCodec<>(type, parser, Map.copyOf(extended));
+    }
+
+    @Override
+    public Bytes encode(T value) {
+        if (value == null) {
+            throw new IllegalArgumentException("a " + type.getName() + " must not be null");
+        }
+        try {
+            if (!value.isInitialized()) {
+                throw new IOException("required fields are missing: " + value.getInitializationErrorString());
+            }
+            byte[] encoded = value.toByteArray();
+            new Scan(encoded, false).message(type, 1);
+            return Bytes.wrap(encoded);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("a " + type.getName() + " cannot be written: " + e.getMessage(), e);
+        } catch (StackOverflowError e) {
+            // Protobuf has no limit when it writes, and the message is beyond ours long before the stack ends.
+            throw new IllegalArgumentException("a " + type.getName() + " cannot be written: " + TOO_DEEP, e);
+        }
+    }
+
+    @Override
+    public T decode(Bytes encoded) {
+        return new Scan(encoded.toByteArray(), false).read();
+    }
+
+    @Override
+    public int check(Bytes encoded) {
+        Scan scan = new Scan(encoded.toByteArray(), false);
+        scan.read();
+        return scan.version;
+    }
+
+    @Override
+    public T decodeEarlier(Bytes encoded) {
+        return new Scan(encoded.toByteArray(), true).read();
+    }
+
+    @Override
+    public boolean isThreadSafe() {
+        return true;
+    }
+
+    /**
+     * A pass over the bytes of one message. The parsed message would not do: it does not show a field that is written
+     * with its default value, or is overwritten, but a node without that field sees it.
+     */
+    private final class Scan {
+        private final byte[] encoded;
+        private final CodedInputStream in;
+        private final boolean ignoresUnknown;
+        private boolean hasRemoved;
+        private int version;
+
+        Scan(byte[] encoded, boolean ignoresUnknown) {
+            this.encoded = encoded;
+            this.in = CodedInputStream.newInstance(encoded);
+            this.ignoresUnknown = ignoresUnknown;
+        }
+
+        T read() {
+            try {
+                message(type, 1);
+                return (hasRemoved ? DiscardUnknownFieldsParser.wrap(parser) : parser).parseFrom(encoded);
+            } catch (IOException e) {
+                throw new IllegalArgumentException("not a " + type.getName() + " as protobuf: " + e.getMessage(), e);
+            }
+        }
+
+        /** Reads to the end of the message or group. The parser checks later that the ends match. */
+        void message(Descriptor message, int depth) throws IOException {
+            if (depth > MAX_DEPTH) {
+                throw new IOException(TOO_DEEP);
+            }
+            note(message);
+            Set<OneofDescriptor> chosen = new HashSet<>();
+            int removed = 0;
+            for (int tag = in.readTag(); !isEnd(tag); tag = in.readTag()) {
+                int number = WireFormat.getTagFieldNumber(tag);
+                FieldDescriptor field = message.findFieldByNumber(number);
+                if (field == null) {
+                    skipRemoved(message, tag);
+                    removed = number;
+                } else {
+                    note(field);
+                    field(field, tag, depth);
+                    if (field.getRealContainingOneof() != null) {
+                        chosen.add(field.getRealContainingOneof());
+                    }
+                }
+            }
+            if (removed != 0 && !chosen.containsAll(message.getRealOneofs())) {
+                // It may be a removed kind of command, which must not turn into an empty one.
+                throw new IOException(
+                        message.getName() + " has no field " + removed + ", which may be the missing case of a oneof");
+            }
+        }
+
+        private static boolean isEnd(int tag) {
+            return tag == 0 || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_END_GROUP;
+        }
+
+        private void skipRemoved(Descriptor message, int tag) throws IOException {
+            int number = WireFormat.getTagFieldNumber(tag);
+            // Some versions of protobuf skip groups without a limit of depth.
+            if (!(ignoresUnknown || message.isReservedNumber(number))
+                    || WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP) {
+                throw new IOException(message.getName() + " has no field " + number);
+            }
+            in.skipField(tag);
+            hasRemoved = true;
+        }
+
+        private void field(FieldDescriptor field, int tag, int depth) throws IOException {
+            int wireType = WireFormat.getTagWireType(tag);
+            boolean isPacked = field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            if (!isPacked && wireType != field.getLiteType().getWireType()) {
+                throw new IOException(nameOf(field) + " is not written as " + field.getType());
+            }
+            switch (field.getType()) {
+                case GROUP -> message(field.getMessageType(), depth + 1);
+                case MESSAGE -> {
+                    int outer = in.pushLimit(in.readRawVarint32());
+                    message(field.getMessageType(), depth + 1);
+                    in.checkLastTagWas(0);
+                    in.popLimit(outer);
+                }
+                case ENUM -> {
+                    if (isPacked) {
+                        int outer = in.pushLimit(in.readRawVarint32());
+                        while (!in.isAtEnd()) {
+                            constant(field);
+                        }
+                        in.popLimit(outer);
+                    } else {
+                        constant(field);
+                    }
+                }
+                default -> in.skipField(tag);
+            }
+        }
+
+        private void constant(FieldDescriptor field) throws IOException {
+            int number = in.readEnum();
+            EnumValueDescriptor value = field.getEnumType().findValueByNumber(number);
+            if (value == null) {
+                throw new IOException(nameOf(field) + " has no value " + number);
+            }
+            note(field.getEnumType());
+            note(value);
+        }
+
+        private static String nameOf(FieldDescriptor field) {
+            return field.getContainingType().getName() + "." + field.getName();
+        }
+
+        private void note(GenericDescriptor part) {
+            version = Math.max(version, versions.getOrDefault(part, 0));
+        }
+    }
+}

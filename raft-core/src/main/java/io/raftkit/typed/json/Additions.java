@@ -1,0 +1,118 @@
+package io.raftkit.typed.json;
+
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonGetter;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonKey;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.raftkit.model.Bytes;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Member;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The things that a mapper lacks to read back what it writes. Nothing is added where the mapper has a format of its
+ * own, so nodes and clients that use the mapper without additions still read all types that they could.
+ *
+ * @param values the types for whose values it has no format
+ * @param keys the types for which it has no format as keys of a map
+ * @param optionals whether it has no format for optionals
+ * @param zones whether to write and keep offsets and zones, which Jackson's own formats replace by UTC
+ * @param types the additions for the types of one codec
+ */
+record Additions(List<Scalar<?>> values, List<Scalar<?>> keys, boolean optionals, boolean zones, Findings types) {
+    /** For the standard mapper. */
+    static final Additions ALL = new Additions(Scalar.ALL, Scalar.ALL, true, false, Findings.NONE);
+
+    private static final List<Class<? extends Annotation>> EXPLICIT = List.of(
+            JsonProperty.class,
+            JsonGetter.class,
+            JsonAnyGetter.class,
+            JsonValue.class,
+            JsonKey.class,
+            JsonIgnore.class);
+
+    /** Finds out by examples which formats a user's mapper lacks. */
+    static Additions lackedBy(Mapper mapper) {
+        List<Scalar<?>> values = Scalar.ALL.stream()
+                .filter(each -> !readsBack(mapper, each.type(), each.exampleValue()))
+                .toList();
+        List<Scalar<?>> keys = Scalar.ALL.stream()
+                .filter(each -> !readsBack(
+                        mapper,
+                        new Parameterized(Map.class, List.of(each.type(), String.class)),
+                        new HashMap<>(Map.of(each.exampleValue(), ""))))
+                .toList();
+        boolean optionals =
+                !readsBack(mapper, new Parameterized(Optional.class, List.of(String.class)), Optional.of("a"));
+        boolean zones = readsIso(mapper, Scalar.ZONED) && readsIso(mapper, Scalar.OFFSET);
+        return new Additions(values, keys, optionals, zones, Findings.NONE);
+    }
+
+    private static boolean readsBack(Mapper mapper, Type type, Object value) {
+        try {
+            return mapper.read(type, mapper.write(type, value)) != null;
+        } catch (JsonFailure | RuntimeException e) {
+            return false;
+        }
+    }
+
+    private static boolean readsIso(Mapper mapper, Scalar<?> scalar) {
+        try {
+            return mapper.read(scalar.type(), Bytes.utf8('"' + scalar.example() + '"')) != null;
+        } catch (JsonFailure | RuntimeException e) {
+            return false;
+        }
+    }
+
+    Additions with(Findings found) {
+        return new Additions(values, keys, optionals, zones, found);
+    }
+
+    /** Whether to leave out a method such as {@code isEmpty()}: it belongs to no component, and has no annotation. */
+    boolean hides(@Nullable Member member, Predicate<Class<? extends Annotation>> isAnnotated) {
+        return member != null
+                && types.getters().contains(member)
+                && EXPLICIT.stream().noneMatch(isAnnotated);
+    }
+
+    /** The class to create for a declared one, so that it iterates in the written order instead of by hash codes. */
+    static Class<?> ordered(Class<?> declared) {
+        if (declared == Set.class || declared == AbstractSet.class || declared == HashSet.class) {
+            return LinkedHashSet.class;
+        }
+        boolean isMap = declared == Map.class || declared == AbstractMap.class || declared == HashMap.class;
+        return isMap ? LinkedHashMap.class : declared;
+    }
+
+    private record Parameterized(Class<?> raw, List<Type> arguments) implements ParameterizedType {
+        @Override
+        public Type[] getActualTypeArguments() {
+            return arguments.toArray(Type[]::new);
+        }
+
+        @Override
+        public Type getRawType() {
+            return raw;
+        }
+
+        @Override
+        public @Nullable Type getOwnerType() {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package io.raftkit.typed.json;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializable;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.cfg.MutableConfigOverride;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.raftkit.model.Bytes;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A mapper of Jackson 2. */
+public final class Jackson2Mapper extends Mapper {
+    private final ObjectMapper json;
+
+    private Jackson2Mapper(ObjectMapper json) {
+        this.json = json;
+    }
+
+    /** A user's mapper, which is never changed. */
+    public static Mapper of(ObjectMapper json) {
+        return new Jackson2Mapper(json);
+    }
+
+    /** The mapper that reads commands below feature level 2. Its settings must not change. */
+    public static Mapper standard(Type type) {
+        JsonMapper.Builder builder = JsonMapper.builder();
+        Class<?> raw = TypeFactory.rawClass(type);
+        if (raw.isSealed()) {
+            builder.addMixIn(raw, Named.class).registerSubtypes(raw.getPermittedSubclasses());
+        }
+        return new Jackson2Mapper(builder.build());
+    }
+
+    /** {@code ObjectMapper.copy()} refuses subclasses that do not override it. */
+    private static final class Copy extends ObjectMapper {
+        private static final long serialVersionUID = 1;
+
+        Copy(ObjectMapper original) {
+            super(original);
+        }
+    }
+
+    @Override
+    Mapper copy() {
+        return new Jackson2Mapper(new Copy(json));
+    }
+
+    @Override
+    Mapper with(Additions additions) {
+        ObjectMapper copy = new Copy(json)
+                .registerModule(new Jackson2Module(additions, json.getDeserializationConfig()))
+                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+                .disable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+        copy.registerSubtypes(additions.types().subtypes());
+        if (additions.types().hasNewFields()) {
+            copy.disable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                    .disable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+        }
+        if (additions.zones()) {
+            copy.disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                    .disable(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+                    .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID);
+            for (Scalar<?> zoned : List.of(Scalar.ZONED, Scalar.OFFSET)) {
+                MutableConfigOverride override = copy.configOverride(zoned.type());
+                if (override.getFormat() == null) {
+                    override.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+                }
+            }
+        }
+        return new Jackson2Mapper(copy);
+    }
+
+    @Override
+    Bytes write(Type type, Object value) throws JsonFailure {
+        JavaType declared = json.constructType(type);
+        try {
+            // By the declared type: only that makes Jackson add the name of the record.
+            return Bytes.wrap(
+                    declared.hasGenericTypes()
+                            ? json.writeValueAsBytes(new Declared(declared, value))
+                            : json.writerFor(declared).writeValueAsBytes(value));
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Writes a value as if it were a field. At the root, Jackson loses type arguments or the fields of subtypes. */
+    record Declared(JavaType type, Object value) implements JsonSerializable {
+        @Override
+        public void serialize(JsonGenerator out, SerializerProvider context) throws IOException {
+            TypeSerializer tags = context.findTypeSerializer(type);
+            JavaType actual = type.isContainerType() || type.isPrimitive()
+                    ? type
+                    : context.constructSpecializedType(type, value.getClass());
+            if (tags == null) {
+                context.findValueSerializer(actual, null).serialize(value, out, context);
+            } else {
+                context.findValueSerializer(actual, null).serializeWithType(value, out, context, tags);
+            }
+        }
+
+        @Override
+        public void serializeWithType(JsonGenerator out, SerializerProvider context, TypeSerializer tags)
+                throws IOException {
+            serialize(out, context);
+        }
+    }
+
+    @Override
+    @Nullable
+    Object read(Type type, Bytes encoded) throws JsonFailure {
+        try {
+            return json.readValue(encoded.asInputStream(), json.constructType(type));
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    @Nullable
+    Object read(Type type, Bytes encoded, Reading reading) throws JsonFailure {
+        try {
+            ObjectReader reader = json.readerFor(json.constructType(type)).withAttribute(Reading.class, reading);
+            return isText(encoded) ? reader.readValue(encoded.toUtf8()) : reader.readValue(encoded.asInputStream());
+        } catch (IOException | RuntimeException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    boolean isDeeperThan(int limit, Bytes encoded) throws JsonFailure {
+        try (JsonParser in =
+                isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream())) {
+            int depth = 0;
+            for (JsonToken token = in.nextToken(); token != null && depth <= limit; token = in.nextToken()) {
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+                if (token == JsonToken.VALUE_STRING && encoded.length() > LONG_TEXT_BYTES) {
+                    in.getText();
+                }
+            }
+            return depth > limit;
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    private boolean isText(Bytes encoded) {
+        return !json.getFactory().canHandleBinaryNatively() && hasEscapedSurrogate(encoded);
+    }
+
+    @Override
+    Shape shape(Type type) {
+        return new Jackson2Shape(json, json.constructType(type));
+    }
+
+    static JsonFailure failure(Exception e) {
+        String field = "";
+        int depth = 0;
+        if (e instanceof JsonMappingException mapping) {
+            for (JsonMappingException.Reference step : mapping.getPath()) {
+                depth++;
+                field = JsonFailure.field(field, step.getFrom(), step.getFieldName());
+            }
+        }
+        return new JsonFailure(
+                field, depth, e instanceof JsonProcessingException own ? own.getOriginalMessage() : e.getMessage(), e);
+    }
+}

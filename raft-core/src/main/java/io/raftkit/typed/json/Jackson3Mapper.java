@@ -1,0 +1,214 @@
+package io.raftkit.typed.json;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import io.raftkit.model.Bytes;
+import java.lang.reflect.Type;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JacksonSerializable;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperBuilder;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.type.TypeFactory;
+
+/** A mapper of Jackson 3. */
+public final class Jackson3Mapper extends Mapper {
+    private final ObjectMapper json;
+
+    /** The mapper to which additions are made. */
+    private final ObjectMapper origin;
+
+    private Jackson3Mapper(ObjectMapper json, ObjectMapper origin) {
+        this.json = json;
+        this.origin = origin;
+    }
+
+    /** A user's mapper. */
+    public static Mapper of(ObjectMapper json) {
+        return new Jackson3Mapper(json, json);
+    }
+
+    /** Reads like {@link Jackson2Mapper#standard}, so that a log replays alike after a change of Jackson. */
+    public static Mapper standard(Type type) {
+        SimpleModule unsupported = new SimpleModule();
+        Scalar.ALL.forEach(each -> refuse(unsupported, each.type()));
+        Versions.OPTIONALS.forEach(each -> refuse(unsupported, each));
+        JsonMapper.Builder builder = JsonMapper.builderWithJackson2Defaults().annotationIntrospector(new Unsealed());
+        Class<?> raw = TypeFactory.rawClass(type);
+        if (raw.isSealed()) {
+            builder.addMixIn(raw, Named.class).registerSubtypes(raw.getPermittedSubclasses());
+        }
+        ObjectMapper full = builder.build();
+        return new Jackson3Mapper(full.rebuild().addModule(unsupported).build(), full);
+    }
+
+    private static <T> void refuse(SimpleModule module, Class<T> type) {
+        module.addDeserializer(type, new ValueDeserializer<T>() {
+            @Override
+            public T deserialize(JsonParser in, DeserializationContext context) {
+                return context.reportInputMismatch(type, "%s needs feature level 2", type.getSimpleName());
+            }
+        });
+    }
+
+    /** Does not find the subtypes of sealed types, like Jackson 2. */
+    private static final class Unsealed extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public @Nullable List<NamedType> findSubtypes(MapperConfig<?> config, Annotated annotated) {
+            return annotated.hasAnnotation(JsonSubTypes.class) ? super.findSubtypes(config, annotated) : null;
+        }
+    }
+
+    @Override
+    Mapper copy() {
+        return this; // immutable
+    }
+
+    @Override
+    Mapper with(Additions additions) {
+        MapperBuilder<?, ?> copy = origin.rebuild();
+        copy.addModule(new Jackson3Module(additions, origin.deserializationConfig()))
+                .registerSubtypes(additions.types().subtypes())
+                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+                .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+        if (additions.types().hasNewFields()) {
+            copy.disable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                    .disable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+        }
+        if (additions.zones()) {
+            copy.disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                    .disable(DateTimeFeature.NORMALIZE_DESERIALIZED_ZONE_ID)
+                    .disable(DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+                    .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID);
+            for (Scalar<?> zoned : List.of(Scalar.ZONED, Scalar.OFFSET)) {
+                copy.withConfigOverride(zoned.type(), override -> {
+                    if (override.getFormat() == null) {
+                        override.setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.STRING));
+                    }
+                });
+            }
+        }
+        return of(copy.build());
+    }
+
+    @Override
+    Bytes write(Type type, Object value) throws JsonFailure {
+        JavaType declared = json.constructType(type);
+        try {
+            // By the declared type: only that makes Jackson add the name of the record.
+            return Bytes.wrap(
+                    declared.hasGenericTypes()
+                            ? json.writeValueAsBytes(new Declared(declared, value))
+                            : json.writerFor(declared).writeValueAsBytes(value));
+        } catch (JacksonException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Writes a value as if it were a field. At the root, Jackson loses type arguments or the fields of subtypes. */
+    private record Declared(JavaType type, Object value) implements JacksonSerializable {
+        @Override
+        public void serialize(JsonGenerator out, SerializationContext context) {
+            TypeSerializer tags = context.findTypeSerializer(type);
+            JavaType actual = type.isContainerType() ? type : context.constructSpecializedType(type, value.getClass());
+            ValueSerializer<Object> writer = context.findContentValueSerializer(actual, null);
+            if (tags == null) {
+                writer.serialize(value, out, context);
+            } else {
+                writer.serializeWithType(value, out, context, tags);
+            }
+        }
+
+        @Override
+        public void serializeWithType(JsonGenerator out, SerializationContext context, TypeSerializer tags) {
+            serialize(out, context);
+        }
+    }
+
+    @Override
+    @Nullable
+    Object read(Type type, Bytes encoded) throws JsonFailure {
+        try {
+            ObjectReader reader = json.readerFor(json.constructType(type));
+            return isText(encoded) ? reader.readValue(encoded.toUtf8()) : reader.readValue(encoded.asInputStream());
+        } catch (JacksonException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    @Nullable
+    Object read(Type type, Bytes encoded, Reading reading) throws JsonFailure {
+        try {
+            ObjectReader reader = json.readerFor(json.constructType(type)).withAttribute(Reading.class, reading);
+            return isText(encoded) ? reader.readValue(encoded.toUtf8()) : reader.readValue(encoded.asInputStream());
+        } catch (RuntimeException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    boolean isDeeperThan(int limit, Bytes encoded) throws JsonFailure {
+        try (JsonParser in =
+                isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream())) {
+            int depth = 0;
+            for (JsonToken token = in.nextToken(); token != null && depth <= limit; token = in.nextToken()) {
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+                if (token == JsonToken.VALUE_STRING && encoded.length() > LONG_TEXT_BYTES) {
+                    in.getString();
+                }
+            }
+            return depth > limit;
+        } catch (JacksonException e) {
+            throw failure(e);
+        }
+    }
+
+    private boolean isText(Bytes encoded) {
+        return !json.tokenStreamFactory().canHandleBinaryNatively() && hasEscapedSurrogate(encoded);
+    }
+
+    @Override
+    Shape shape(Type type) {
+        return new Jackson3Shape(json, json.constructType(type));
+    }
+
+    static JsonFailure failure(Exception e) {
+        String field = "";
+        int depth = 0;
+        if (e instanceof JacksonException mapping) {
+            for (JacksonException.Reference step : mapping.getPath()) {
+                depth++;
+                field = JsonFailure.field(field, step.from(), step.getPropertyName());
+            }
+        }
+        return new JsonFailure(
+                field, depth, e instanceof JacksonException own ? own.getOriginalMessage() : e.getMessage(), e);
+    }
+}

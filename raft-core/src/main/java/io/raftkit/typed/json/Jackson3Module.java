@@ -1,0 +1,281 @@
+package io.raftkit.typed.json;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.raftkit.typed.Since;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.Version;
+import tools.jackson.databind.AnnotationIntrospector;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.deser.std.FromStringDeserializer;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.NopAnnotationIntrospector;
+import tools.jackson.databind.jsontype.TypeDeserializer;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.std.ToStringSerializerBase;
+
+/** Installs {@link Additions} in Jackson 3. */
+@SuppressWarnings("serial") // never serialized
+final class Jackson3Module extends SimpleModule {
+    private final Additions additions;
+    private final AnnotationIntrospector annotations;
+
+    Jackson3Module(Additions additions, MapperConfig<?> original) {
+        super("raftkit", Version.unknownVersion());
+        this.additions = additions;
+        this.annotations = original.getAnnotationIntrospector();
+        additions.values().forEach(this::addValues);
+        additions.keys().forEach(this::addKeys);
+        if (additions.values().equals(Scalar.ALL)) {
+            addValues(Scalar.MONTH);
+        }
+        setSerializerModifier(new FieldNamedType());
+        setDeserializerModifier(new VersionedTypes());
+    }
+
+    @Override
+    public void setupModule(SetupContext context) {
+        super.setupModule(context);
+        context.insertAnnotationIntrospector(new Rules());
+        context.addHandler(new UnknownFields());
+    }
+
+    private <T> void addValues(Scalar<T> scalar) {
+        addSerializer(scalar.type(), new ToStringSerializerBase(scalar.type()) {
+            @Override
+            public String valueToString(Object value) {
+                return scalar.write(value);
+            }
+        });
+        addDeserializer(scalar.type(), new FromStringDeserializer<T>(scalar.type()) {
+            @Override
+            protected T _deserialize(String text, DeserializationContext context) {
+                return scalar.read(text);
+            }
+
+            @Override
+            protected Object _deserializeFromEmptyString(DeserializationContext context) {
+                return scalar.read("");
+            }
+        });
+    }
+
+    private <T> void addKeys(Scalar<T> scalar) {
+        addKeySerializer(scalar.type(), new ValueSerializer<T>() {
+            @Override
+            public void serialize(T key, JsonGenerator out, SerializationContext context) {
+                out.writeName(scalar.write(key));
+            }
+        });
+        addKeyDeserializer(scalar.type(), new KeyDeserializer() {
+            @Override
+            public Object deserializeKey(String key, DeserializationContext context) {
+                return scalar.read(key);
+            }
+        });
+    }
+
+    /** Acts as if the types had annotations. */
+    private final class Rules extends NopAnnotationIntrospector {
+        @Override
+        public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
+            return annotated instanceof AnnotatedClass
+                            && additions.types().untagged().contains(annotated.getRawType())
+                    ? JsonTypeInfo.Value.from(Mapper.Named.class.getAnnotation(JsonTypeInfo.class))
+                    : null;
+        }
+
+        /** Parts {@code getName()} from the component {@code name}, which would otherwise be ignored with it. */
+        @Override
+        public @Nullable String findImplicitPropertyName(MapperConfig<?> config, AnnotatedMember member) {
+            return hasIgnoreMarker(config, member) ? member.getName() : null;
+        }
+
+        @Override
+        public boolean hasIgnoreMarker(MapperConfig<?> config, AnnotatedMember member) {
+            return additions.hides(member.getMember(), member::hasAnnotation);
+        }
+
+        @Override
+        public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(
+                MapperConfig<?> config, Annotated annotated) {
+            return Reading.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated));
+        }
+
+        @Override
+        public JavaType refineDeserializationType(MapperConfig<?> config, Annotated annotated, JavaType type) {
+            return annotated instanceof AnnotatedClass
+                    ? config.getTypeFactory().constructSpecializedType(type, Additions.ordered(type.getRawClass()))
+                    : type;
+        }
+
+        @Override
+        public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
+            return version(annotated) > 0 ? Versions.unlessUnset(annotated.getRawType()) : JsonInclude.Value.empty();
+        }
+
+        @Override
+        public @Nullable Object findDeserializer(MapperConfig<?> config, Annotated annotated) {
+            if (!(annotated instanceof AnnotatedMember member) || version(member) == 0) {
+                return null;
+            }
+            if (annotations.findDeserializer(config, member) != null
+                    || annotations.findDeserializationConverter(config, member) != null
+                    || annotations.findUnwrappingNameTransformer(config, member) != null) {
+                throw Versions.unsupported(member.getMember());
+            }
+            return new VersionedField(Versions.fixed(version(member)));
+        }
+
+        private int version(Annotated annotated) {
+            int parameter = annotated instanceof AnnotatedParameter each ? each.getIndex() : -1;
+            return annotated instanceof AnnotatedMember member
+                    ? Versions.ofField(member.getMember(), parameter, member.getAnnotation(Since.class))
+                    : 0;
+        }
+    }
+
+    /**
+     * Lets a record have a field {@code type}, which follows the record's name under the same key. Both Jacksons read
+     * that, but from 3.2 on Jackson refuses to write it.
+     */
+    private static final class FieldNamedType extends ValueSerializerModifier {
+        @Override
+        public List<BeanPropertyWriter> changeProperties(
+                SerializationConfig config, BeanDescription.Supplier type, List<BeanPropertyWriter> fields) {
+            fields.replaceAll(field -> field.getName().equals("type") && field.getClass() == BeanPropertyWriter.class
+                    ? new BeanPropertyWriter(field) {
+                        @Override
+                        public boolean wouldConflictWithName(PropertyName name) {
+                            return false;
+                        }
+                    }
+                    : field);
+            return fields;
+        }
+    }
+
+    private static final class UnknownFields extends DeserializationProblemHandler {
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context, JsonParser in, ValueDeserializer<?> reader, Object owner, String name) {
+            ((Reading) context.getAttribute(Reading.class)).unknown(owner, name, in.hasToken(JsonToken.VALUE_NULL));
+            in.skipChildren();
+            return true;
+        }
+    }
+
+    /** Notes the versions of types and enum constants. */
+    private static final class VersionedTypes extends ValueDeserializerModifier {
+        @Override
+        public ValueDeserializer<?> modifyDeserializer(
+                DeserializationConfig config, BeanDescription.Supplier type, ValueDeserializer<?> reader) {
+            Versions versions = Versions.of(type.getBeanClass());
+            return versions.isEmpty() ? reader : new Versioned(reader, versions, false);
+        }
+
+        @Override
+        public ValueDeserializer<?> modifyEnumDeserializer(
+                DeserializationConfig config,
+                JavaType declared,
+                BeanDescription.Supplier type,
+                ValueDeserializer<?> reader) {
+            return modifyDeserializer(config, type, reader);
+        }
+
+        @Override
+        public KeyDeserializer modifyKeyDeserializer(
+                DeserializationConfig config, JavaType type, KeyDeserializer reader) {
+            Versions versions = Versions.of(type.getRawClass());
+            return versions.isEmpty()
+                    ? reader
+                    : new KeyDeserializer() {
+                        @Override
+                        public Object deserializeKey(String key, DeserializationContext context) {
+                            return versions.note(
+                                    context.getAttribute(Reading.class), reader.deserializeKey(key, context));
+                        }
+                    };
+        }
+    }
+
+    /** Stands for the deserializer of a field with a version until Jackson tells it the type. */
+    private static final class VersionedField extends ValueDeserializer<Object> {
+        private final Versions versions;
+
+        VersionedField(Versions versions) {
+            this.versions = versions;
+        }
+
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, BeanProperty field) {
+            return new Versioned(context.findContextualValueDeserializer(field.getType(), field), versions, true);
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context) {
+            throw new IllegalStateException("Jackson has not called createContextual");
+        }
+    }
+
+    /** Notes the version of each value that it reads; for a field, also of null. */
+    private static final class Versioned extends DelegatingDeserializer {
+        private final Versions versions;
+        private final boolean isField;
+
+        Versioned(ValueDeserializer<?> reader, Versions versions, boolean isField) {
+            super(reader);
+            this.versions = versions;
+            this.isField = isField;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> reader) {
+            return new Versioned(reader, versions, isField);
+        }
+
+        @Override
+        public Object deserialize(JsonParser in, DeserializationContext context) {
+            return versions.note(context.getAttribute(Reading.class), super.deserialize(in, context));
+        }
+
+        @Override
+        public Object deserializeWithType(JsonParser in, DeserializationContext context, TypeDeserializer tags) {
+            return versions.note(context.getAttribute(Reading.class), super.deserializeWithType(in, context, tags));
+        }
+
+        @Override
+        public Object getNullValue(DeserializationContext context) {
+            return versions.note(isField ? context.getAttribute(Reading.class) : null, super.getNullValue(context));
+        }
+
+        @Override
+        public Object getAbsentValue(DeserializationContext context) {
+            return _delegatee.getAbsentValue(context);
+        }
+    }
+}

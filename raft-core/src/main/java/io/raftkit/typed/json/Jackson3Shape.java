@@ -1,0 +1,154 @@
+package io.raftkit.typed.json;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import tools.jackson.databind.introspect.AnnotatedClassResolver;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.jsontype.NamedType;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.ser.jdk.JDKKeySerializers;
+
+/** How a mapper of Jackson 3 treats a type. */
+record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
+    @Override
+    public Class<?> raw() {
+        return type.getRawClass();
+    }
+
+    @Override
+    public String name() {
+        return type.toCanonical();
+    }
+
+    @Override
+    public Kind kind() throws JsonFailure {
+        ValueDeserializer<?> reader = reader();
+        if (reader instanceof BeanDeserializerBase bean) {
+            return bean.getValueInstantiator().canInstantiate() && isWritable() ? Kind.FIELDS : Kind.OPAQUE;
+        }
+        if (type.isContainerType() || type.isReferenceType()) {
+            return Kind.CONTAINER;
+        }
+        if (reader instanceof AbstractDeserializer) {
+            return Kind.ABSTRACT;
+        }
+        return reader instanceof UnsupportedTypeDeserializer ? Kind.OPAQUE : Kind.OTHER;
+    }
+
+    private ValueDeserializer<?> reader() throws JsonFailure {
+        try {
+            ValueDeserializer<?> reader = json._deserializationContext().findContextualValueDeserializer(type, null);
+            while (reader.getDelegatee() != null
+                    && reader.handledType() == reader.getDelegatee().handledType()) {
+                reader = reader.getDelegatee();
+            }
+            return reader;
+        } catch (JacksonException e) {
+            throw Jackson3Mapper.failure(e);
+        }
+    }
+
+    private boolean isWritable() throws JsonFailure {
+        try {
+            return !(json._serializationContext().findValueSerializer(type) instanceof UnknownSerializer)
+                    || raw().getDeclaredFields().length == 0;
+        } catch (JacksonException e) {
+            throw Jackson3Mapper.failure(e);
+        }
+    }
+
+    @Override
+    public boolean isTagged() throws JsonFailure {
+        return tags() != null;
+    }
+
+    @Override
+    public @Nullable String tag(Class<?> subtype) throws JsonFailure {
+        TypeSerializer tags = tags();
+        return tags == null || tags.getTypeIdResolver() == null
+                ? null
+                : tags.getTypeIdResolver().idFromValueAndType(json._serializationContext(), null, subtype);
+    }
+
+    private @Nullable TypeSerializer tags() throws JsonFailure {
+        try {
+            return json._serializationContext().findTypeSerializer(type);
+        } catch (JacksonException e) {
+            throw Jackson3Mapper.failure(e);
+        }
+    }
+
+    @Override
+    public List<Class<?>> subtypes() {
+        var config = json.serializationConfig();
+        return config
+                .getSubtypeResolver()
+                .collectAndResolveSubtypesByClass(config, AnnotatedClassResolver.resolve(config, type, config))
+                .stream()
+                .<Class<?>>map(NamedType::getType)
+                .toList();
+    }
+
+    @Override
+    public Shape subtype(Class<?> subtype) {
+        return new Jackson3Shape(json, json.getTypeFactory().constructSpecializedType(type, subtype, true));
+    }
+
+    @Override
+    public Shape content() {
+        return new Jackson3Shape(json, type.getContentType());
+    }
+
+    @Override
+    public @Nullable Class<?> keysByToString() throws JsonFailure {
+        JavaType key = type.getKeyType();
+        try {
+            return key != null
+                            && (key.isJavaLangObject()
+                                    || json._serializationContext().findKeySerializer(key, null)
+                                            instanceof JDKKeySerializers.Default)
+                    ? key.getRawClass()
+                    : null;
+        } catch (JacksonException e) {
+            throw Jackson3Mapper.failure(e);
+        }
+    }
+
+    @Override
+    public Map<String, Shape> fields() throws JsonFailure {
+        Map<String, Shape> fields = new LinkedHashMap<>();
+        ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
+            JsonDeserialize own = field.getAnnotation(JsonDeserialize.class);
+            if ((own == null || own.as() != Void.class || own.contentAs() != Void.class)
+                    && field.getAnnotation(JsonTypeInfo.class) == null
+                    && field.getAnnotation(JsonSubTypes.class) == null
+                    && field.getInjectableValueId() == null) {
+                fields.put(field.getName(), new Jackson3Shape(json, field.getType()));
+            }
+        });
+        return fields;
+    }
+
+    @Override
+    public Set<String> writtenNames() {
+        return json._serializationContext().introspectBeanDescription(type).findProperties().stream()
+                .filter(BeanPropertyDefinition::couldSerialize)
+                .map(BeanPropertyDefinition::getName)
+                .collect(Collectors.toSet());
+    }
+}

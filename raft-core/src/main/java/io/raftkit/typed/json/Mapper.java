@@ -1,0 +1,56 @@
+package io.raftkit.typed.json;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.raftkit.model.Bytes;
+import java.lang.reflect.Type;
+import org.jspecify.annotations.Nullable;
+
+/** An {@code ObjectMapper} of either Jackson. */
+public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
+    /** A mix-in that adds the name of the record to the values of a sealed interface. */
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "type")
+    interface Named {}
+
+    /** Only in input of this length may a text exceed Jackson's limit, which is checked when the text is read. */
+    static final int LONG_TEXT_BYTES = 1 << 20;
+
+    Mapper() {}
+
+    /**
+     * Whether the JSON may have an escaped surrogate, as Jackson writes for an emoji. Some versions refuse that in a
+     * key when they parse bytes, but none when it parses text.
+     */
+    static boolean hasEscapedSurrogate(Bytes encoded) {
+        for (int i = 0; i + 2 < encoded.length(); i++) {
+            if (encoded.at(i) == '\\' && encoded.at(i + 1) == 'u' && (encoded.at(i + 2) | 0x20) == 'd') {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A copy with the same settings. */
+    abstract Mapper copy();
+
+    /** A copy with the additions, which refuses unknown types and enum constants. */
+    abstract Mapper with(Additions additions);
+
+    /** Writes a value by its declared type. */
+    abstract Bytes write(Type type, Object value) throws JsonFailure;
+
+    /** Reads a value exactly as the mapper is configured. */
+    abstract @Nullable Object read(Type type, Bytes encoded) throws JsonFailure;
+
+    /** Reads a value. Only a mapper with additions consults {@code reading}. */
+    abstract @Nullable Object read(Type type, Bytes encoded, Reading reading) throws JsonFailure;
+
+    /**
+     * Whether objects and arrays nest deeper than {@code limit}. Needs no stack for that.
+     *
+     * @throws JsonFailure if the syntax is wrong, or a text, name or number is longer than Jackson reads
+     */
+    abstract boolean isDeeperThan(int limit, Bytes encoded) throws JsonFailure;
+
+    /** How this mapper treats a type. */
+    abstract Shape shape(Type type);
+}

@@ -1,0 +1,214 @@
+package io.raftkit.typed.json;
+
+import io.raftkit.typed.Since;
+import java.io.Serializable;
+import java.lang.reflect.Member;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Hashtable;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Stream;
+
+/** Visits all types that a value can contain. Finds what a mapper lacks for them, and refuses what cannot be added. */
+final class TypeAnalysis {
+    /** Jackson reads these as maps, lists and the smallest number that fits, whatever was written. */
+    private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Number.class, Serializable.class);
+
+    private static final Set<Class<?>> UNORDERED = Set.of(
+            ConcurrentMap.class, ConcurrentHashMap.class, Hashtable.class, IdentityHashMap.class, WeakHashMap.class);
+
+    private final boolean isStandard;
+    private final Set<String> visited = new HashSet<>();
+    private final Set<Class<?>> untagged = new HashSet<>();
+    private final Set<Class<?>> subtypes = new LinkedHashSet<>();
+    private final Set<Member> getters = new HashSet<>();
+    private final Map<Class<?>, Set<String>> written = new HashMap<>();
+    private boolean hasNewFields;
+
+    private TypeAnalysis(boolean isStandard) {
+        this.isStandard = isStandard;
+    }
+
+    /**
+     * Analyses a type.
+     *
+     * @param isStandard whether the mapper is the standard one. A user's mapper may have rules for {@code Object}.
+     * @throws IllegalArgumentException if its values could not be read back
+     */
+    static Findings of(Shape root, boolean isStandard) {
+        TypeAnalysis analysis = new TypeAnalysis(isStandard);
+        analysis.visit(root, root.raw().getSimpleName());
+        return new Findings(
+                analysis.untagged, analysis.subtypes, analysis.getters, analysis.written, analysis.hasNewFields);
+    }
+
+    private void visit(Shape shape, String place) {
+        try {
+            Shape.Kind kind = shape.kind();
+            if (kind == Shape.Kind.CONTAINER) {
+                visitContainer(shape, place);
+                return;
+            }
+            boolean isTagged = shape.isTagged();
+            if (!visited.add(shape.name() + " " + isTagged)) {
+                return;
+            }
+            if (isStandard && !isTagged && UNSPECIFIC.contains(shape.raw())) {
+                throw refusal(
+                        place,
+                        "would be read as maps, lists and numbers, whatever was written, because it has the type "
+                                + shape.raw().getSimpleName() + " or lacks a type argument. Declare the exact type,"
+                                + " for the codec itself by GenericType, or accept that by @JsonDeserialize on a field");
+            }
+            if (kind == Shape.Kind.OPAQUE && !isTagged) {
+                throw opaque(shape, place);
+            }
+            if (kind != Shape.Kind.OTHER) {
+                visitSubtypes(shape, place, kind, isTagged);
+            }
+            if (kind == Shape.Kind.FIELDS) {
+                visitFields(shape);
+            }
+        } catch (JsonFailure e) {
+            IllegalArgumentException refusal = refusal(place, "is refused by Jackson: " + e.getMessage());
+            refusal.initCause(e.getCause());
+            throw refusal;
+        }
+    }
+
+    private void visitContainer(Shape shape, String place) throws JsonFailure {
+        Shape content = shape.content();
+        if (shape.raw() == Optional.class && content.raw() == Optional.class) {
+            throw refusal(place, "is an Optional of an Optional, and both are null if empty. Put one into a record");
+        }
+        if (isStandard && UNORDERED.contains(shape.raw())) {
+            throw refusal(place, "is a " + shape.raw().getSimpleName() + ", which keeps no order. Declare it as Map");
+        }
+        Class<?> key = shape.keysByToString();
+        if (key != null && (key == Object.class ? isStandard : lacksToString(key))) {
+            throw refusal(
+                    place,
+                    "has keys of the type " + key.getSimpleName() + ", but keys are strings in JSON. Use a list of"
+                            + " records, or give the key a @JsonValue and a constructor that takes it");
+        }
+        // A class such as "Tree extends ArrayList<Tree>" contains itself.
+        if (content.kind() != Shape.Kind.CONTAINER || visited.add(place + " " + content.name())) {
+            visit(content, place);
+        }
+    }
+
+    private static boolean lacksToString(Class<?> type) {
+        // The compiler declares the method that it generates for a record as final.
+        return Arrays.stream(type.getMethods())
+                .filter(method -> method.getName().equals("toString") && method.getParameterCount() == 0)
+                .anyMatch(method -> method.getDeclaringClass() == Object.class
+                        || (type.isRecord() && Modifier.isFinal(method.getModifiers())));
+    }
+
+    private void visitSubtypes(Shape shape, String place, Shape.Kind kind, boolean isTagged) throws JsonFailure {
+        Class<?> raw = shape.raw();
+        if (!isTagged) {
+            if (kind != Shape.Kind.ABSTRACT) {
+                if (raw.isSealed()) {
+                    throw refusal(place, "is a sealed class with instances of its own. Make it abstract");
+                }
+                return;
+            }
+            if (!raw.isSealed()) {
+                throw notSealed(raw, place);
+            }
+            untagged.add(raw);
+        }
+        List<Class<?>> known = isTagged ? shape.subtypes() : List.of();
+        Set<Class<?>> all = new LinkedHashSet<>(known);
+        permitted(raw).forEach(all::add);
+        all.remove(raw);
+        Map<String, Class<?>> byTag = new HashMap<>();
+        for (Class<?> subtype : all) {
+            String tag = shape.tag(subtype);
+            Class<?> other = tag == null ? null : byTag.put(tag, subtype);
+            if (other != null) {
+                throw refusal(
+                        place,
+                        "has two subtypes that are both written as \"" + tag + "\": " + other.getName() + " and "
+                                + subtype.getName() + ". Give one another name by @JsonTypeName");
+            }
+            if (!known.contains(subtype)) {
+                subtypes.add(subtype);
+            }
+            visitSubtype(shape.subtype(subtype), place, all);
+        }
+    }
+
+    private void visitSubtype(Shape shape, String place, Set<Class<?>> siblings) throws JsonFailure {
+        Class<?> raw = shape.raw();
+        switch (shape.kind()) {
+            case FIELDS -> visitFields(shape);
+            case OPAQUE -> throw opaque(shape, place);
+            case ABSTRACT -> {
+                // Its own subtypes are among the siblings. With class names as tags, they need not be known.
+                boolean hasSubtypes = siblings.stream().anyMatch(each -> each != raw && raw.isAssignableFrom(each));
+                if (!hasSubtypes && (isStandard || !shape.isTagged())) {
+                    throw notSealed(raw, place);
+                }
+            }
+            case CONTAINER, OTHER -> {}
+        }
+    }
+
+    /** The subtypes of a sealed type at all levels. An enum is sealed if a constant has a body. */
+    private static Stream<Class<?>> permitted(Class<?> type) {
+        if (!type.isSealed() || type.isEnum()) {
+            return Stream.empty();
+        }
+        return Arrays.stream(type.getPermittedSubclasses())
+                .flatMap(each -> Stream.concat(Stream.of(each), permitted(each)));
+    }
+
+    private void visitFields(Shape shape) throws JsonFailure {
+        if (!visited.add(shape.name() + " fields")) {
+            return;
+        }
+        Class<?> raw = shape.raw();
+        written.put(raw, shape.writtenNames());
+        hasNewFields |= Arrays.stream(raw.getDeclaredFields()).anyMatch(each -> each.isAnnotationPresent(Since.class));
+        if (raw.isRecord()) {
+            List<Method> accessors = Arrays.stream(raw.getRecordComponents())
+                    .map(RecordComponent::getAccessor)
+                    .toList();
+            Arrays.stream(raw.getMethods())
+                    .filter(each ->
+                            each.getParameterCount() == 0 && each.getName().matches("(get|is).+"))
+                    .filter(each -> !accessors.contains(each))
+                    .forEach(getters::add);
+        }
+        shape.fields().forEach((name, field) -> visit(field, raw.getSimpleName() + "." + name));
+    }
+
+    private static IllegalArgumentException opaque(Shape shape, String place) {
+        return refusal(
+                place,
+                "needs " + shape.raw().getName() + ", which Jackson cannot take apart and create again. Make it a"
+                        + " record, or give it getters and a @JsonCreator");
+    }
+
+    private static IllegalArgumentException notSealed(Class<?> type, String place) {
+        return refusal(place, "needs " + type.getName() + ", whose implementations are unknown. Make it sealed");
+    }
+
+    private static IllegalArgumentException refusal(String place, String reason) {
+        return new IllegalArgumentException("JSON cannot be read back: " + place + " " + reason);
+    }
+}

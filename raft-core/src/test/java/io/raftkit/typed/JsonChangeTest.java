@@ -1,0 +1,153 @@
+package io.raftkit.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkit.model.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Commands as JSON from one version of an application to the next. */
+class JsonChangeTest {
+    sealed interface Old {
+        record Deposit(long amount) implements Old {}
+
+        @JsonIgnoreProperties(value = "removed", ignoreUnknown = true)
+        record Batch(List<Old> commands) implements Old {}
+    }
+
+    sealed interface New {
+        record Deposit(
+                long amount,
+                @Since(2) @JsonProperty("memo") String note,
+                @Since(3) long fee,
+                @Since(4) Optional<String> tag,
+                @Since(5) New then)
+                implements New {}
+
+        record Batch(List<New> commands) implements New {
+            public Batch {
+                commands = commands == null ? List.of() : commands;
+            }
+        }
+
+        record Paint(
+                Colour colour,
+                Map<Colour, Long> stock,
+                @Since(2) List<String> layers) implements New {
+            public Paint {
+                layers = layers == null ? List.of() : layers;
+            }
+        }
+
+        @Since(6)
+        sealed interface Admin extends New {
+            record Freeze() implements Admin {}
+        }
+    }
+
+    enum Colour {
+        RED,
+        @Since(7)
+        MAUVE
+    }
+
+    private static Bytes json(String text) {
+        return Bytes.utf8(text.replace('\'', '"'));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void newFieldsThatAreNotSetAreNotWrittenAndMissingOnesAreNotSet(Flavour flavour) {
+        Codec<New> codec = flavour.of(New.class);
+        New.Deposit plain = new New.Deposit(5, null, 0, Optional.empty(), null);
+
+        assertThat(codec.encode(plain)).isEqualTo(flavour.of(Old.class).encode(new Old.Deposit(5)));
+        assertThat(codec.decode(json("{'type':'Deposit','amount':5}"))).isEqualTo(plain);
+        assertThat(codec.decode(json("{'type':'Deposit'}"))).hasFieldOrPropertyWithValue("amount", 0L);
+        New.Deposit set = new New.Deposit(0, "", 1, Optional.of(""), plain);
+        assertThat(codec.decode(codec.encode(set))).isEqualTo(set);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void checkReturnsTheHighestVersionInTheBytes(Flavour flavour) {
+        Codec<New> codec = flavour.of(New.class);
+        Map.of(
+                        "{'type':'Deposit','amount':5}", 0,
+                        "{'type':'Paint','colour':'RED'}", 0,
+                        "{'type':'Deposit','memo':null}", 2,
+                        "{'fee':0,'type':'Deposit','memo':''}", 3,
+                        "{'type':'Batch','commands':[{'type':'Deposit','tag':'a'},{'type':'Deposit'}]}", 4,
+                        "{'type':'Deposit','then':{'type':'Deposit'}}", 5,
+                        "{'type':'Batch','commands':[{'type':'Freeze'}]}", 6,
+                        "{'type':'Paint','colour':'MAUVE'}", 7,
+                        "{'type':'Paint','stock':{'MAUVE':1}}", 7)
+                .forEach((text, version) ->
+                        assertThat(codec.check(json(text))).as(text).isEqualTo(version));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void unknownFieldsAreIgnoredOnlyInCommandsOfEarlierVersions(Flavour flavour) {
+        Codec<Old> codec = flavour.of(Old.class);
+        Old batch = new Old.Batch(List.of(new Old.Deposit(5)));
+        for (Bytes encoded : List.of(
+                json("{'type':'Batch','commands':[{'type':'Deposit','unused':{'a':[1]},'amount':5}]}"),
+                json("{'type':'Batch','commands':[{'type':'Deposit','amount':5}],'unused':0}"))) {
+            assertThat(codec.decodeEarlier(encoded)).isEqualTo(batch);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> codec.decode(encoded))
+                    .withMessageContaining("unused");
+            assertThatIllegalArgumentException().isThrownBy(() -> codec.check(encoded));
+        }
+        assertThat(codec.decode(
+                        json("{'type':'Batch','removed':1,'commands':[{'type':'Deposit','amount':5,'a':null}]}")))
+                .isEqualTo(batch);
+        assertThatIllegalArgumentException().isThrownBy(() -> codec.decodeEarlier(json("{'type':'Freeze'}")));
+    }
+
+    @Test
+    void theUsersMapperNeitherGuessesNorInsistsOnNewFields() {
+        Codec<New> codec = JsonCodec.of(
+                New.class,
+                new ObjectMapper()
+                        .enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+                        .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                        .disable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE));
+
+        assertThat(codec.check(json("{'type':'Deposit','amount':5}"))).isZero();
+        for (String text :
+                List.of("{'type':'Paint','colour':'TEAL'}", "{'type':'Batch','commands':[{'type':'Rob'}]}")) {
+            assertThatIllegalArgumentException().isThrownBy(() -> codec.decodeEarlier(json(text)));
+        }
+    }
+
+    @Test
+    void clientIgnoresFieldsThatALaterVersionHasAddedToAResult() {
+        Protocol<String, String, Old> protocol = new Protocol<>(Codec.TEXT, Codec.TEXT, JsonCodec.of(Old.class));
+
+        assertThat(protocol.result(Answers.done(json("{'type':'Deposit','amount':5,'fee':1}"))))
+                .isEqualTo(new Old.Deposit(5));
+    }
+
+    record Demanding(@JsonProperty(required = true) long amount) {}
+
+    @ParameterizedTest
+    @EnumSource
+    void requiredFieldMustBePresent(Flavour flavour) {
+        Codec<Demanding> codec = flavour.of(Demanding.class);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.decode(json("{}")))
+                .withMessageContaining("amount");
+    }
+}

@@ -1,0 +1,204 @@
+package io.raftkit.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import io.raftkit.model.Bytes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Types that a JSON codec refuses when it is created, and values that it refuses later. */
+class JsonRefusalTest {
+    sealed interface Twins {
+        sealed interface Accounts extends Twins {
+            record Close(String id) implements Accounts {}
+        }
+
+        sealed interface Doors extends Twins {
+            record Close(String id) implements Doors {}
+        }
+    }
+
+    sealed interface Renamed {}
+
+    interface Accounts {
+        record Close(String id) implements Renamed {}
+    }
+
+    interface Doors {
+        @JsonTypeName("CloseDoor")
+        record Close(String id) implements Renamed {}
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void twoRecordsWithOneSimpleNameNeedAnotherName(Flavour flavour) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> flavour.of(Twins.class))
+                .withMessageContainingAll("Accounts$Close", "Doors$Close", "@JsonTypeName");
+
+        Codec<Renamed> codec = flavour.of(Renamed.class);
+        for (Renamed value : List.of(new Accounts.Close("a"), new Doors.Close("a"))) {
+            assertThat(codec.decode(codec.encode(value))).isEqualTo(value);
+        }
+    }
+
+    record Job(List<Runnable> steps) {}
+
+    sealed interface Open {
+        non-sealed interface Plugin extends Open {}
+    }
+
+    record Id(String value) {}
+
+    record Keyed(Map<Id, Long> sums) {}
+
+    record Twice(Optional<Optional<String>> value) {}
+
+    static final class Secret {
+        final int first;
+        final int second;
+
+        Secret(int first, int second) {
+            this.first = first;
+            this.second = second;
+        }
+    }
+
+    sealed interface Hiding {
+        record Hide(Secret secret) implements Hiding {}
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void typesThatCannotBeReadBackAreRefusedWithTheirField(Flavour flavour) {
+        refuses(flavour, Job.class, "Job.steps", "Runnable", "sealed");
+        refuses(flavour, Open.class, "Plugin", "sealed");
+        refuses(flavour, Keyed.class, "Keyed.sums", "keys");
+        refuses(flavour, Twice.class, "Twice.value", "Optional");
+        refuses(flavour, Hiding.class, "Hide.secret", "Secret");
+    }
+
+    record Anything(Map<String, Object> values) {}
+
+    record Box<T>(T value) {}
+
+    record Unordered(ConcurrentMap<String, Long> sums) {}
+
+    @ParameterizedTest
+    @EnumSource(names = {"JACKSON_2", "JACKSON_3"})
+    void theStandardMapperRefusesTypesThatWouldComeBackChanged(Flavour flavour) {
+        refuses(flavour, Anything.class, "Anything.values", "Object");
+        refuses(flavour, Box.class, "Box.value", "GenericType");
+        refuses(flavour, List.class, "GenericType");
+        refuses(flavour, Unordered.class, "Unordered.sums", "order");
+    }
+
+    record Accepted(@JsonDeserialize Map<String, Object> values) {}
+
+    @Test
+    void objectIsAllowedByAnAnnotationOrByTheUsersMapper() {
+        Bytes encoded = Bytes.utf8("{\"values\":{\"a\":1}}");
+
+        assertThat(JsonCodec.of(Accepted.class).decode(encoded)).isEqualTo(new Accepted(Map.of("a", 1)));
+        assertThat(Flavour.JACKSON_2_PLAIN_MAPPER.of(Anything.class).decode(encoded))
+                .isEqualTo(new Anything(Map.of("a", 1)));
+    }
+
+    private static void refuses(Flavour flavour, Class<?> type, String... words) {
+        assertThatIllegalArgumentException().isThrownBy(() -> flavour.of(type)).withMessageContainingAll(words);
+    }
+
+    sealed interface Command {
+        record Ping() implements Command {}
+
+        record Once(Command inner) implements Command {}
+
+        record All(List<Command> commands) implements Command {}
+
+        record Deposit(long amount, Instant at) implements Command {
+            public Deposit {
+                if (amount < 0) {
+                    throw new ArithmeticException("the amount is negative");
+                }
+            }
+        }
+    }
+
+    private static Bytes nested(int depth) {
+        return Bytes.utf8(
+                "{\"type\":\"Once\",\"inner\":".repeat(depth - 1) + "{\"type\":\"Ping\"}" + "}".repeat(depth - 1));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void valuesNestAtMostAHundredDeep(Flavour flavour) {
+        Codec<Command> codec = flavour.of(Command.class);
+        Command deepest = codec.decode(nested(100));
+        assertThat(codec.encode(deepest)).isEqualTo(nested(100));
+
+        for (Bytes encoded : List.of(nested(101), nested(990), Bytes.utf8("[".repeat(100_000)))) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> codec.check(encoded))
+                    .withMessageContaining("100 deep");
+            assertThatIllegalArgumentException().isThrownBy(() -> codec.decodeEarlier(encoded));
+        }
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.encode(new Command.Once(deepest)))
+                .withMessageContaining("100 deep");
+        List<Command> cycle = new ArrayList<>();
+        cycle.add(new Command.All(cycle));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.encode(cycle.get(0)))
+                .withMessageContaining("100 deep");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void errorsNameTypeAndField(Flavour flavour) {
+        Codec<Command> codec = flavour.of(Command.class);
+        Map.of(
+                        "{'type':'Once','inner':{'type':'Deposit','amount':'much'}}",
+                        "Deposit.amount",
+                        "{'type':'Deposit','at':'noon'}",
+                        "Deposit.at",
+                        "{'type':'Deposit','note':'" + "x".repeat(9_000) + "'}",
+                        "Deposit has no field \"note\"",
+                        "{'type':'Ping','" + "x".repeat(9_000) + "':1}",
+                        "Ping has no field",
+                        "{'type':'Deposit','amount':-1}",
+                        "the amount is negative",
+                        "{'type':'Rob'}",
+                        "Rob",
+                        "{'type':'Ping'} 1",
+                        "Trailing",
+                        "null",
+                        "null",
+                        "",
+                        "end-of-input")
+                .forEach((json, words) -> assertThatIllegalArgumentException()
+                        .isThrownBy(() -> codec.decode(Bytes.utf8(json.replace('\'', '"'))))
+                        .withMessageStartingWith("not a Command as JSON: ")
+                        .withMessageContaining(words)
+                        .matches(e -> e.getMessage().length() < 1_000));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JACKSON_2", "JACKSON_3"})
+    void keyThatJacksonWouldNotReadIsNotWritten(Flavour flavour) {
+        Codec<Map<String, Long>> codec = flavour.of(new GenericType<Map<String, Long>>() {});
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.encode(Map.of("k".repeat(60_000), 1L)))
+                .withMessageContaining("50000");
+    }
+}
