@@ -45,7 +45,7 @@ class MessageCodecTest {
         LogEntry entry = LogEntry.of(last, EntryType.COMMAND, Long.MAX_VALUE, payload);
         Stream.of(
                         new Message.AppendEntries(Long.MAX_VALUE, Long.MAX_VALUE, last, List.of(entry), Long.MAX_VALUE),
-                        new Message.ForwardProposals(List.of(new Proposal(request, payload))),
+                        new Message.ForwardProposals(List.of(new Proposal(request, payload, true, Integer.MAX_VALUE))),
                         new Message.ProposalResponse(
                                 request, Message.Outcome.APPLIED, Long.MAX_VALUE, payload, longest),
                         new Message.SnapshotPiece(new SnapshotChunk(snapshot, 1L << 60, payload)))
@@ -53,6 +53,16 @@ class MessageCodecTest {
                 .forEach(envelope -> assertThat(MessageCodec.encode(envelope).sizeBytes())
                         .as("length of %s", envelope.message())
                         .isLessThanOrEqualTo(payload.length() + MessageCodec.MAX_OVERHEAD_BYTES));
+    }
+
+    @Test
+    void forwardedCommandKeepsTheVersionThatCheckedIt() throws MalformedMessageException {
+        RequestId id = new RequestId(SampleMessages.N1, 1);
+        Envelope envelope = SampleMessages.envelope(new Message.ForwardProposals(Stream.of(Proposal.UNCHECKED, 0, 7)
+                .map(checkedBy -> new Proposal(id, Bytes.EMPTY, false, checkedBy))
+                .toList()));
+
+        assertThat(MessageCodec.decode(MessageCodec.encode(envelope).toBytes())).isEqualTo(envelope);
     }
 
     private final List<Integer> ignored = new ArrayList<>();

@@ -6,16 +6,22 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
 import io.raftkit.RaftNode;
 import io.raftkit.codec.MessageCodec;
+import io.raftkit.consensus.CommandStamp;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.ResultTooLongException;
+import io.raftkit.fixtures.Text;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.spi.Envelope;
+import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,6 +61,53 @@ class LimitedMessagesTest {
         @Override
         public void close() {
             whole.close();
+        }
+    }
+
+    @Test
+    void checkedCommandMustFitIntoAMessageTogetherWithItsStamp() {
+        for (Endpoint member : MEMBERS) {
+            cluster.start(member.id().value(), builder -> builder.members(MEMBERS)
+                    .stateMachine(new Checking(new Text()))
+                    .applicationVersion(1)
+                    .transport(new Limited(cluster.network.transport(member.id()))));
+        }
+        cluster.awaitLeaderOtherThan("n3");
+        RaftNode follower = cluster.node("n3");
+        int longest = LIMIT - CommandStamp.BYTES;
+
+        cluster.get(follower.propose(Bytes.utf8("x".repeat(longest))));
+
+        assertThatThrownBy(() -> cluster.get(follower.propose(Bytes.utf8("x".repeat(longest + 1)))))
+                .cause()
+                .isInstanceOf(InvalidRequestException.class)
+                .hasMessageContainingAll("1001 bytes", "at most 1000");
+    }
+
+    private record Checking(StateMachine inner) implements StateMachine {
+        @Override
+        public OptionalInt check(Bytes command) {
+            return OptionalInt.of(0);
+        }
+
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            return inner.apply(context, command);
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return inner.query(query);
+        }
+
+        @Override
+        public Capture capture() {
+            return inner.capture();
+        }
+
+        @Override
+        public void restore(InputStream source) throws IOException {
+            inner.restore(source);
         }
     }
 

@@ -266,6 +266,41 @@ class CheckedCommandsTest {
     }
 
     @Test
+    void commandCountsAsCheckedAlthoughItsNodeDidNotKnowTheLevelYet() {
+        Recorder machine = new Recorder();
+        RaftNode node = cluster.start("n1", builder -> builder.members("n1=n1").stateMachine(machine));
+        cluster.await(() -> node.status().isLeader());
+        CompletableFuture<Session> raisesTheLevel = Session.open(node);
+
+        cluster.get(node.propose(Bytes.utf8("check")));
+
+        cluster.get(raisesTheLevel).close();
+        assertThat(machine.checks).containsExactly(Checked.YES);
+    }
+
+    @Test
+    void codecThatIsNotThreadSafeChecksNothingWhileItDecodes() throws InterruptedException {
+        List<Thread> checker = new ArrayList<>();
+        Codec<Long> slow = Codec.of(NUMBERS::encode, encoded -> {
+            Thread other = checker.get(0);
+            if (other.getState() == Thread.State.NEW) {
+                other.start();
+                while (other.getState() != Thread.State.BLOCKED) {
+                    assertThat(other.isAlive()).as("the check waits").isTrue();
+                    Thread.yield();
+                }
+            }
+            return 1L;
+        });
+        StateMachine machine = Ledger.protocol(slow).stateMachine(new Ledger<>(Long::longValue));
+        checker.add(new Thread(() -> machine.check(Bytes.EMPTY)));
+
+        machine.apply(context(Levels.REVISED_RULES, Checked.YES), Bytes.EMPTY);
+
+        checker.get(0).join();
+    }
+
+    @Test
     void uncheckedCommandIsSkippedButACheckedOneIsNot() {
         StateMachine machine = sum();
         Bytes word = Bytes.utf8("word");
