@@ -67,10 +67,12 @@ class LimitedMessagesTest {
     @Test
     void checkedCommandMustFitIntoAMessageTogetherWithItsStamp() {
         for (Endpoint member : MEMBERS) {
-            cluster.start(member.id().value(), builder -> builder.members(MEMBERS)
-                    .stateMachine(new Checking(new Text()))
-                    .applicationVersion(1)
-                    .transport(new Limited(cluster.network.transport(member.id()))));
+            cluster.start(
+                    member.id().value(),
+                    builder -> builder.members(MEMBERS)
+                            .stateMachine(new Checking(new Text()))
+                            .applicationVersion(1)
+                            .transport(new Limited(cluster.network.transport(member.id()))));
         }
         cluster.awaitLeaderOtherThan("n3");
         RaftNode follower = cluster.node("n3");
