@@ -5,6 +5,8 @@ import io.raftkit.libraries.Library;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.storage.mapdb.maps.HashedKeys;
+import io.raftkit.storage.mapdb.maps.StateMaps;
 import io.raftkit.storage.mapdb.pages.FrozenPages;
 import io.raftkit.storage.mapdb.pages.PageStore;
 import io.raftkit.storage.mapdb.pages.PagedVolume;
@@ -57,6 +59,7 @@ public final class MapDbState implements AutoCloseable {
     private final int cachedNodes;
     private DB db;
     private Atomic.Var<byte[]> position;
+    private StateMaps maps;
 
     /** Whether {@link #commit} was called since the state was opened or replaced. */
     private volatile boolean isCommitted;
@@ -66,6 +69,7 @@ public final class MapDbState implements AutoCloseable {
         this.cachedNodes = Math.toIntExact(cacheBytes / CACHE_BYTES_PER_NODE);
         this.db = openForChanges(!pages.isEmpty());
         this.position = db.atomicVar(POSITION, Serializer.BYTE_ARRAY).createOrOpen();
+        this.maps = new StateMaps(db, position());
     }
 
     /** Opens the state in a directory, which is created if necessary, with a cache of 64 MiB. */
@@ -133,21 +137,39 @@ public final class MapDbState implements AutoCloseable {
 
     /** The sorted map with this name, which is created if necessary. */
     public <K, V> BTreeMap<K, V> map(String name, GroupSerializer<K> keys, GroupSerializer<V> values) {
-        return db.treeMap(name, keys, StringValues.insteadOf(values)).createOrOpen();
+        return maps.sorted(name, keys, values);
     }
 
     /**
      * The hash map with this name, which is created if necessary. Its order differs between servers, so the result of a
      * command must not depend on it.
+     *
+     * <p>Equal keys must have equal bytes: a key whose {@code hashCode()} differs between processes, such as a record
+     * with an enum, is placed by them. If a map has keys that are not found where they are, this method moves all its
+     * entries, which must fit on the heap for that.
+     *
+     * <p>MapDB deadlocks if a hash map is changed inside its {@code forEach}, as {@code replaceAll} does. Loop over
+     * {@code keySet()} instead.
      */
     public <K, V> HTreeMap<K, V> hashMap(String name, Serializer<K> keys, Serializer<V> values) {
-        return db.hashMap(name, keys, values).createOrOpen();
+        return maps.hashed(name, keys, values);
+    }
+
+    /**
+     * Wraps a serializer so that it hashes keys alike in every process, as {@link #hashMap} does. For the hash sets and
+     * hash maps that you create through {@link #db}; always open them with it.
+     */
+    public static <K> Serializer<K> hashedAlike(Serializer<K> keys) {
+        return new HashedKeys<>(keys);
     }
 
     /**
      * All other collections, and their settings. Always pass serializers: those that MapDB chooses do not work on
      * current versions of Java. Do not commit or close the result. Do not let entries expire: times and sizes differ
      * between servers, and {@code expireStoreSize} fails.
+     *
+     * <p>Hash sets and hash maps need {@link #hashedAlike}. On a map that you open here, {@code merge} and {@code
+     * compute} never return if the value has no {@code equals} or is changed in place: use {@code get} and {@code put}.
      *
      * <p>A sorted map with string values that you open here can crash the JIT compiler of JDK 21 and 25, if another map
      * has byte arrays as values. Use {@link #map}, or the JVM option in docs/STATE_ON_DISK.md.
@@ -165,6 +187,7 @@ public final class MapDbState implements AutoCloseable {
     /** See {@link DurableStateMachine#commit}. */
     public DurableStateMachine.Commit commit(Bytes next) {
         position.set(next.toByteArray());
+        maps.store(next);
         DurableStateMachine.Commit commit = pages.commit();
         isCommitted = true;
         return commit;
@@ -256,6 +279,7 @@ public final class MapDbState implements AutoCloseable {
         isCommitted = false;
         db = openForChanges(exists);
         position = db.atomicVar(POSITION, Serializer.BYTE_ARRAY).createOrOpen();
+        maps = new StateMaps(db, position());
     }
 
     /**

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.Serializer;
 
-/** Without {@link StringValues}, the process of this test crashes on JDK 21 and 25. */
+/** Without {@code StringValues}, the process of this test crashes on JDK 21 and 25. */
 @Tag("full")
 class StringValuesIT {
     private static final int CHANGES = 30_000;

@@ -1,4 +1,4 @@
-package io.raftkit.storage.mapdb;
+package io.raftkit.storage.mapdb.maps;
 
 import java.io.IOException;
 import java.util.Comparator;

@@ -1,0 +1,106 @@
+package io.raftkit.storage.mapdb.maps;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import org.mapdb.DataInput2;
+import org.mapdb.DataOutput2;
+import org.mapdb.Serializer;
+
+/**
+ * Serializes the keys of a hash map unchanged, and hashes them alike in every process.
+ *
+ * <p>MapDB places a key by its {@code hashCode()}. If that differs between processes, the key is placed by its bytes
+ * instead. Other keys stay where earlier releases put them: snapshots consist of pages, so members of both releases
+ * must find the keys in each other's maps, and they iterate in the same order.
+ */
+public final class HashedKeys<K> implements Serializer<K> {
+    /** The multiplier of Fibonacci hashing: MapDB uses the high bits of a hash first. */
+    private static final int GOLDEN_RATIO = 0x9e37_79b9;
+
+    /** The keys that are placed by their bytes. The names are stored. */
+    enum ByBytes {
+        NONE,
+        /** Those in which {@link IdentityHashes} occur. */
+        UNSTABLE,
+        ALL
+    }
+
+    private final Serializer<K> keys;
+
+    /** Whether the application's serializer has a hash function of its own. */
+    private final boolean hasOwnHash;
+
+    private volatile ByBytes byBytes = ByBytes.UNSTABLE;
+
+    public HashedKeys(Serializer<K> keys) {
+        this.keys = keys instanceof HashedKeys<K> wrapped ? wrapped.keys : keys;
+        this.hasOwnHash = !IdentityHashes.method(this.keys.getClass(), "hashCode", Object.class, int.class)
+                .getDeclaringClass()
+                .getName()
+                .startsWith("org.mapdb.");
+    }
+
+    void place(ByBytes which) {
+        byBytes = which;
+    }
+
+    /** Looks at a decoded copy, so that the answer depends on the bytes alone, not on fields that cache something. */
+    boolean isUnstable(K key) {
+        if (hasOwnHash) {
+            return false;
+        }
+        try {
+            byte[] bytes = bytesOf(key);
+            return IdentityHashes.occurIn(keys.deserialize(new DataInput2.ByteArray(bytes), bytes.length));
+        } catch (IOException | RuntimeException e) {
+            return false; // the map cannot contain this key, and a lookup finds nothing
+        }
+    }
+
+    private boolean isPlacedByBytes(K key) {
+        ByBytes which = byBytes;
+        return which == ByBytes.ALL || (which == ByBytes.UNSTABLE && isUnstable(key));
+    }
+
+    private byte[] bytesOf(K key) {
+        DataOutput2 output = new DataOutput2();
+        try {
+            keys.serialize(output, key);
+        } catch (IOException e) {
+            throw new UncheckedIOException("a key of " + key.getClass() + " cannot be serialized", e);
+        }
+        return output.copyBytes();
+    }
+
+    @Override
+    public int hashCode(K key, int seed) {
+        if (!isPlacedByBytes(key)) {
+            return keys.hashCode(key, seed);
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytesOf(key));
+        return ((int) checksum.getValue() + seed) * GOLDEN_RATIO;
+    }
+
+    @Override
+    public boolean equals(K first, K second) {
+        return keys.equals(first, second) || (isPlacedByBytes(first) && Arrays.equals(bytesOf(first), bytesOf(second)));
+    }
+
+    @Override
+    public void serialize(DataOutput2 output, K key) throws IOException {
+        keys.serialize(output, key);
+    }
+
+    @Override
+    public K deserialize(DataInput2 input, int bytes) throws IOException {
+        return keys.deserialize(input, bytes);
+    }
+
+    @Override
+    public boolean isTrusted() {
+        return keys.isTrusted();
+    }
+}

@@ -1,0 +1,204 @@
+package io.raftkit.storage.mapdb.maps;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.storage.mapdb.maps.HashedKeys.ByBytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.mapdb.Atomic;
+import org.mapdb.BTreeMap;
+import org.mapdb.DB;
+import org.mapdb.HTreeMap;
+import org.mapdb.Serializer;
+import org.mapdb.serializer.GroupSerializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link ComputedValues} where they need them.
+ *
+ * <p>Each commit stores how the keys of each hash map are placed, after a checksum of its position. Earlier releases
+ * ignore that record, so it no longer matches once they have committed, and the maps are examined again.
+ */
+public final class StateMaps {
+    private static final Logger LOG = LoggerFactory.getLogger(StateMaps.class);
+    private static final String PLACEMENTS = "raftkit.placements";
+
+    /** The keys that are looked up when a map is opened whose placement is known. */
+    private static final int SAMPLE = 64;
+
+    /** Serializers of immutable values with {@code equals} and a specified hash. */
+    private static final List<Serializer<?>> OF_PLAIN_VALUES = List.of(
+            Serializer.STRING,
+            Serializer.STRING_ORIGHASH,
+            Serializer.STRING_DELTA,
+            Serializer.STRING_DELTA2,
+            Serializer.STRING_INTERN,
+            Serializer.STRING_ASCII,
+            Serializer.STRING_NOSIZE,
+            Serializer.LONG,
+            Serializer.LONG_PACKED,
+            Serializer.LONG_DELTA,
+            Serializer.INTEGER,
+            Serializer.INTEGER_PACKED,
+            Serializer.INTEGER_DELTA,
+            Serializer.SHORT,
+            Serializer.BYTE,
+            Serializer.CHAR,
+            Serializer.BOOLEAN,
+            Serializer.FLOAT,
+            Serializer.DOUBLE,
+            Serializer.UUID,
+            Serializer.BIG_INTEGER,
+            Serializer.BIG_DECIMAL);
+
+    private static final List<Serializer<?>> OF_BYTES =
+            List.of(Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY_DELTA, Serializer.BYTE_ARRAY_DELTA2);
+
+    private final DB db;
+
+    // Guarded by this object.
+    private final Map<String, BTreeMap<?, ?>> sortedMaps = new HashMap<>();
+    private final Map<String, HTreeMap<?, ?>> hashMaps = new HashMap<>();
+    private final Map<String, HashedKeys<?>> hashedKeys = new HashMap<>();
+    private final Map<String, ByBytes> placements = new TreeMap<>();
+    private Atomic.@Nullable String stored;
+
+    /** {@code position} is that of the last commit of {@code db}. */
+    public StateMaps(DB db, Bytes position) {
+        this.db = db;
+        if (db.exists(PLACEMENTS)) {
+            stored = db.atomicString(PLACEMENTS).open();
+            List<String> lines =
+                    Objects.requireNonNullElse(stored.get(), "").lines().toList();
+            if (!lines.isEmpty() && lines.get(0).equals(checksum(position))) {
+                for (String line : lines.subList(1, lines.size())) {
+                    int space = line.indexOf(' ');
+                    placements.put(line.substring(space + 1), ByBytes.valueOf(line.substring(0, space)));
+                }
+            }
+        }
+    }
+
+    private static String checksum(Bytes position) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(position.toByteArray());
+        return Long.toHexString(checksum.getValue());
+    }
+
+    /** Adds the placements to the commit with this position. */
+    public synchronized void store(Bytes position) {
+        if (placements.isEmpty()) {
+            return;
+        }
+        if (stored == null) {
+            stored = db.atomicString(PLACEMENTS).create();
+        }
+        StringBuilder text = new StringBuilder(checksum(position));
+        placements.forEach((name, placement) ->
+                text.append('\n').append(placement).append(' ').append(name));
+        stored.set(text.toString());
+    }
+
+    /** The sorted map with this name, which is created if necessary. */
+    @SuppressWarnings("unchecked") // the application passes the same serializers each time
+    public synchronized <K, V> BTreeMap<K, V> sorted(String name, GroupSerializer<K> keys, GroupSerializer<V> values) {
+        BTreeMap<K, V> map = (BTreeMap<K, V>) sortedMaps.get(name);
+        if (map == null || db.isClosed()) {
+            GroupSerializer<V> used = StringValues.insteadOf(values);
+            if (!OF_PLAIN_VALUES.contains(values)) {
+                forgetSerializer(name + "#valueSerializer");
+                used = new ComputedValueGroups<>(used);
+            }
+            map = db.treeMap(name, keys, used).createOrOpen();
+            sortedMaps.put(name, map);
+        }
+        return map;
+    }
+
+    /** The hash map with this name, which is created if necessary. */
+    @SuppressWarnings("unchecked") // the application passes the same serializers each time
+    public synchronized <K, V> HTreeMap<K, V> hashed(String name, Serializer<K> keys, Serializer<V> values) {
+        HTreeMap<K, V> map = (HTreeMap<K, V>) hashMaps.get(name);
+        if (map == null || db.isClosed()) {
+            if (OF_PLAIN_VALUES.contains(keys) || OF_BYTES.contains(keys)) {
+                map = openHashed(name, keys, values);
+            } else {
+                HashedKeys<K> hashed = (HashedKeys<K>) hashedKeys.computeIfAbsent(name, any -> new HashedKeys<>(keys));
+                forgetSerializer(name + "#keySerializer");
+                map = openHashed(name, hashed, values);
+                if (map.getKeySerializer().equals(hashed)) { // otherwise the application has opened it itself
+                    place(name, map, hashed);
+                }
+            }
+            hashMaps.put(name, map);
+        }
+        return map;
+    }
+
+    private <K, V> HTreeMap<K, V> openHashed(String name, Serializer<K> keys, Serializer<V> values) {
+        Serializer<V> usedValues = values;
+        if (!OF_PLAIN_VALUES.contains(values)) {
+            forgetSerializer(name + "#valueSerializer");
+            usedValues = new ComputedValues<>(values);
+        }
+        return db.hashMap(name, keys, usedValues).createOrOpen();
+    }
+
+    /** MapDB notes its own serializers in its catalog, and prefers them to those that are passed later. */
+    private void forgetSerializer(String entry) {
+        SortedMap<String, String> catalog = db.nameCatalogLoad();
+        if (catalog.remove(entry) != null) {
+            db.nameCatalogSave(catalog);
+        }
+    }
+
+    /** Decides how the keys of a map are placed, and moves them if they are not found where they are. */
+    private <K, V> void place(String name, HTreeMap<K, V> map, HashedKeys<K> keys) {
+        ByBytes known = placements.get(name);
+        keys.place(known == null ? ByBytes.NONE : known);
+        boolean hasUnstable = false;
+        Iterator<K> each = map.keySet().iterator();
+        for (long count = 0; each.hasNext() && (known == null || count < SAMPLE); count++) {
+            K key = each.next();
+            if (!map.containsKey(key)) {
+                placeAllByBytes(name, map, keys);
+                return;
+            }
+            hasUnstable = hasUnstable || keys.isUnstable(key);
+        }
+        // Keys that look unstable but were all found may have a hashCode() that uses the names of their enums. Such a
+        // map works on earlier releases, so it stays as it is, and is examined each time.
+        if (known == null && !hasUnstable) {
+            keys.place(ByBytes.UNSTABLE);
+            placements.put(name, ByBytes.UNSTABLE);
+        }
+    }
+
+    private <K, V> void placeAllByBytes(String name, HTreeMap<K, V> map, HashedKeys<K> keys) {
+        List<Map.Entry<K, V>> entries = new ArrayList<>();
+        map.forEach((key, value) -> entries.add(Map.entry(key, value)));
+        entries.replaceAll(entry -> Map.entry(entry.getKey(), map.getOrDefault(entry.getKey(), entry.getValue())));
+        map.clear();
+        keys.place(ByBytes.ALL);
+        long duplicates = 0;
+        for (Map.Entry<K, V> entry : entries) {
+            duplicates += map.put(entry.getKey(), entry.getValue()) == null ? 0 : 1;
+        }
+        placements.put(name, ByBytes.ALL);
+        LOG.warn(
+                "the keys of the hash map {} have another hashCode() than in the process that stored them. Its {}"
+                        + " entries are now placed by their bytes; {} duplicates were dropped. If commands have missed"
+                        + " keys before, this server differs from the others: give it empty directories",
+                name,
+                entries.size() - duplicates,
+                duplicates);
+    }
+}
