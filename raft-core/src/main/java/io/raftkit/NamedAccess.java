@@ -30,7 +30,12 @@ final class NamedAccess implements RaftAccess {
 
     @Override
     public CompletableFuture<List<Published>> events(long index) {
-        return NextEvents.after(index, address, all::events);
+        return NextEvents.after(index, address, all.sessions()::eventsOfAll);
+    }
+
+    @Override
+    public RaftAccess machine(String name) {
+        return new NamedAccess(all, address.then(Address.of(name)));
     }
 
     @Override

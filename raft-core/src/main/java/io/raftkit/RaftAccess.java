@@ -42,6 +42,8 @@ public interface RaftAccess {
      * <p>Each server keeps the latest 16 MiB of events. The future fails with {@link EventsDroppedException} if it no
      * longer has all those after {@code index}: read the state, and follow from there. Cancel the future to stop
      * waiting.
+     *
+     * <p>Of several {@link StateMachines}, these are the events of the first. For the others, see {@link #machine}.
      */
     CompletableFuture<List<Published>> events(long index);
 

@@ -1,6 +1,7 @@
 package io.raftkit;
 
 import io.raftkit.error.RaftException;
+import io.raftkit.machines.NextEvents;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
@@ -141,7 +142,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
 
     @Override
     public CompletableFuture<List<Published>> events(long index) {
-        return requests.events(index);
+        return NextEvents.after(index, requests::events);
     }
 
     @Override

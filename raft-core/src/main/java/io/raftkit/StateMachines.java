@@ -3,16 +3,18 @@ package io.raftkit;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.machines.Address;
 import io.raftkit.machines.Blocks;
+import io.raftkit.machines.Part;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
+import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,29 +33,22 @@ import org.slf4j.LoggerFactory;
  * Session session = Session.open(stock).get();
  * }</pre>
  *
- * <p>The first one also gets the commands and queries without a name. So an application that has only one state machine
- * can add others and keep its data: make the present one the first. It must then stay the first.
+ * <p>The first one also gets the commands and queries without a name, and its events are those of {@link
+ * RaftAccess#events}. So an application that has only one state machine can add others and keep its data: make the
+ * present one the first. It must then stay the first.
  *
  * <p>None of them may be a {@link DurableStateMachine}, because their states would not be committed together.
  *
  * <p><b>To add one to a running cluster</b>, name the {@linkplain RaftNodeBuilder#applicationVersion application
  * version} that introduces it: {@code and("audit", new Audit(), 2)}. Until all members have declared that version,
- * commands for it fail with {@link InvalidRequestException}, on all servers alike.
+ * commands for it fail with {@link InvalidRequestException}, on all servers alike, and it is not told of ended
+ * sessions.
  *
  * <p><b>To remove one</b>, first release a version of the application that no longer uses it. Its state is then
  * dropped, and its commands in the log have no effect. Do not use its name again.
  */
 public final class StateMachines implements StateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(StateMachines.class);
-
-    private record Part(StateMachine machine, int since) {
-        Part {
-            if (ApplicationState.of(machine).isOnDisk()) {
-                throw new IllegalArgumentException("a state machine that keeps its state on disk cannot share a log:"
-                        + " keep all parts of the state in one store");
-            }
-        }
-    }
 
     private final Address first;
     private final Map<Address, Part> parts;
@@ -76,7 +71,15 @@ public final class StateMachines implements StateMachine {
      */
     public static StateMachines of(String name, StateMachine machine) {
         Address first = Address.of(name);
-        return new StateMachines(first, Map.of(first, new Part(machine, 0)));
+        return new StateMachines(first, Map.of(first, Part.first(first, onHeap(machine))));
+    }
+
+    private static StateMachine onHeap(StateMachine machine) {
+        if (ApplicationState.of(machine).isOnDisk()) {
+            throw new IllegalArgumentException("a state machine that keeps its state on disk cannot share a log:"
+                    + " keep all parts of the state in one store");
+        }
+        return machine;
     }
 
     /** Adds a state machine that the cluster has had from its beginning. */
@@ -87,11 +90,13 @@ public final class StateMachines implements StateMachine {
     /**
      * Adds a state machine that a later version of the application introduces.
      *
-     * @param since the application version that all members must have declared before it gets commands
+     * @param since the application version that all members must have declared before it gets commands, or is
+     *     told of ended sessions
      */
     public StateMachines and(String name, StateMachine machine, int since) {
         Map<Address, Part> more = new LinkedHashMap<>(parts);
-        if (more.put(Address.of(name), new Part(machine, since)) != null) {
+        Address address = Address.of(name);
+        if (more.put(address, Part.further(address, onHeap(machine), since)) != null) {
             throw new IllegalArgumentException("there are two state machines with the name " + name);
         }
         return new StateMachines(first, more);
@@ -114,17 +119,25 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
+        resetPartsNotInForce(context);
         Address address = Address.in(command);
         if (address == null) {
-            return part(first).machine().apply(contextOf(first, context), command);
+            Part unnamed = part(first);
+            return unnamed.toChange().apply(unnamed.contextOf(context), command);
         }
         Part part = parts.get(address);
-        if (part == null || context.applicationVersion() < part.since()) {
+        if (part == null || !part.isInForce(context)) {
             // The text must not depend on whether this server knows the name: sessions store it.
             return Address.refused("not all members have the state machine " + address.name());
         }
-        isShared |= !address.equals(first);
-        return Address.applied(part.machine().apply(contextOf(address, context), address.contentOf(command)));
+        isShared |= !part.isFirst();
+        return Address.applied(part.toChange().apply(part.contextOf(context), address.contentOf(command)));
+    }
+
+    private void resetPartsNotInForce(ApplyContext context) {
+        for (Part part : parts.values()) {
+            part.resetUnlessInForce(context);
+        }
     }
 
     private Part part(Address address) {
@@ -133,10 +146,6 @@ public final class StateMachines implements StateMachine {
             throw new InvalidRequestException("this server has no state machine " + address.name());
         }
         return part;
-    }
-
-    private static ApplyContext contextOf(Address address, ApplyContext context) {
-        return context.withPublisher(event -> context.publish(address.on(event)));
     }
 
     @Override
@@ -149,11 +158,14 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public void sessionEnded(ApplyContext context, long session) {
-        parts.forEach((address, part) -> {
-            if (isShared || address.equals(first)) {
-                part.machine().sessionEnded(contextOf(address, context), session);
+        resetPartsNotInForce(context);
+        boolean isRevised = context.features() >= Levels.REVISED_RULES;
+        for (Part part : parts.values()) {
+            if (part.isFirst() || (isRevised ? part.isInForce(context) : isShared)) {
+                isShared |= !part.isFirst();
+                part.toChange().sessionEnded(part.contextOf(context), session);
             }
-        });
+        }
     }
 
     @Override
@@ -214,29 +226,42 @@ public final class StateMachines implements StateMachine {
         target.flush();
     }
 
+    /** Each state machine gets a buffered stream, as it does alone, which it may close or read to its end. */
     @Override
     public void restore(InputStream source) throws IOException {
-        Bytes mark = Bytes.wrap(source.readNBytes(Long.BYTES));
+        InputStream buffered = new BufferedInputStream(source);
+        buffered.mark(Long.BYTES);
+        Bytes mark = Bytes.wrap(buffered.readNBytes(Long.BYTES));
         isShared = mark.length() == Long.BYTES && mark.longAt(0) == Address.MARK;
-        if (!isShared) {
-            part(first).machine().restore(new SequenceInputStream(mark.asInputStream(), source));
-            return;
+        Map<Address, Part> lacking = new LinkedHashMap<>(parts);
+        if (isShared) {
+            restoreShared(new DataInputStream(buffered), lacking);
+        } else {
+            buffered.reset();
+            part(first).toChange().restore(buffered);
+            lacking.remove(first);
         }
-        DataInputStream parts = new DataInputStream(source);
-        for (int left = parts.readInt(); left > 0; left--) {
-            restore(parts.readUTF(), new Blocks.Input(parts));
+        for (Part part : lacking.values()) {
+            part.reset();
         }
     }
 
-    private void restore(String name, InputStream source) throws IOException {
-        Part part = parts.get(Address.of(name));
-        if (part == null) {
-            LOG.warn(
-                    "the snapshot has a state machine {}, which this version does not have: its state is dropped",
-                    name);
-        } else {
-            part.machine().restore(source);
+    /** Restores the state machines that a snapshot has, and removes them from {@code lacking}. */
+    private static void restoreShared(DataInputStream source, Map<Address, Part> lacking) throws IOException {
+        for (int left = source.readInt(); left > 0; left--) {
+            Blocks.skipEmpty(source); // a name begins with its length, which is not 0
+            String name = source.readUTF();
+            Part part = lacking.remove(Address.of(name));
+            InputStream state = new Blocks.Input(source);
+            if (part == null) {
+                LOG.warn(
+                        "the snapshot has a state machine {}, which this version does not have: its state is dropped",
+                        name);
+            } else {
+                part.toChange().restore(new BufferedInputStream(state));
+            }
+            state.transferTo(OutputStream.nullOutputStream());
         }
-        source.transferTo(OutputStream.nullOutputStream());
+        source.transferTo(OutputStream.nullOutputStream()); // the store verifies its checksum at the last byte
     }
 }

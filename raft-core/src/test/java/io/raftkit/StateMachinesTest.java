@@ -67,7 +67,11 @@ class StateMachinesTest {
     }
 
     private List<String> events(String id, String machine) {
-        return cluster.get(cluster.node(id).machine(machine).events(0)).stream()
+        return events(cluster.node(id).machine(machine));
+    }
+
+    private List<String> events(RaftAccess access) {
+        return cluster.get(access.events(0)).stream()
                 .flatMap(each -> each.events().stream())
                 .map(Bytes::toUtf8)
                 .toList();
@@ -91,6 +95,44 @@ class StateMachinesTest {
         cluster.pass(Duration.ofSeconds(1));
         assertThat(events("n1", "orders")).containsExactly("a", "the session has ended");
         assertThat(events("n1", "stock")).containsExactly("b", "the session has ended");
+    }
+
+    @Test
+    void theEventsOfTheFirstAreThoseThatItHadAlone() {
+        start(Text::new);
+        Supplier<StateMachine> both =
+                () -> StateMachines.of("orders", new Text()).and("stock", new Text(), 2);
+        upgrade("n1", both, 2);
+        cluster.awaitLeaderOtherThan("none");
+        cluster.text(cluster.leader().propose(Bytes.utf8("a")));
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(cluster.get(cluster.node("n1").events(0)))
+                .isEqualTo(cluster.get(cluster.node("n2").events(0)));
+
+        upgrade("n2", both, 2);
+        upgrade("n3", both, 2);
+        cluster.awaitLeaderOtherThan("none");
+        write(session("stock"), "b");
+        write(session("orders"), "c");
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(events(cluster.node("n1"))).containsExactly("a", "c");
+        assertThat(events("n1", "orders")).containsExactly("a", "c");
+        assertThat(events("n1", "stock")).containsExactly("b");
+    }
+
+    @Test
+    void nestedStateMachinesAreReachedAsIfTheyWereNotNested() {
+        start(() -> StateMachines.of("other", new Text()).and("shop", ordersAndStock()));
+        RaftAccess shop = cluster.leader().machine("shop");
+
+        assertThat(write(cluster.get(Session.open(shop)), "a")).startsWith("a@");
+        assertThat(write(cluster.get(Session.open(shop.machine("stock"))), "b")).startsWith("b@");
+
+        assertThat(cluster.text(shop.machine("stock").query(Bytes.EMPTY, Consistency.LINEARIZABLE)))
+                .isEqualTo("b");
+        assertThat(events(shop)).containsExactly("a");
+        assertThat(events(shop.machine("orders"))).containsExactly("a");
+        assertThat(events(shop.machine("stock"))).containsExactly("b");
     }
 
     @Test

@@ -5,8 +5,10 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
+import io.raftkit.model.Published;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** How a session reaches the cluster through a client. Each request is sent once: the session sends it again. */
@@ -37,6 +39,11 @@ final class ClientLink implements SessionLink {
             }
         };
         return call.send();
+    }
+
+    @Override
+    public CompletableFuture<List<Published>> eventsOfAll(long index) {
+        return EventsCall.follow(calls, index, Frame.EVENTS_OF_ALL);
     }
 
     @Override

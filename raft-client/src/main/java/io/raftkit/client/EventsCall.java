@@ -33,20 +33,20 @@ final class EventsCall extends RetriedCall {
 
     private final Events answer;
 
-    private EventsCall(Calls calls, long index, Events answer, int attempt) {
-        super(
-                calls,
-                new Frame(Kind.EVENTS, 0, index, "", Bytes.EMPTY),
-                calls.servers().nanoTime() + FOREVER,
-                attempt);
+    private EventsCall(Calls calls, Frame request, Events answer, int attempt) {
+        super(calls, request, calls.servers().nanoTime() + FOREVER, attempt);
         this.answer = answer;
         answer.present = this;
     }
 
-    /** Asks for the events after an index. Cancelling the future cancels the request at the server. */
-    static CompletableFuture<List<Published>> follow(Calls calls, long index) {
+    /**
+     * Asks for the events after an index. Cancelling the future cancels the request at the server.
+     *
+     * @param whose {@link Frame#EVENTS_OF_FIRST} or {@link Frame#EVENTS_OF_ALL}
+     */
+    static CompletableFuture<List<Published>> follow(Calls calls, long index, String whose) {
         Events answer = new Events();
-        new EventsCall(calls, index, answer, 1).send();
+        new EventsCall(calls, new Frame(Kind.EVENTS, 0, index, whose, Bytes.EMPTY), answer, 1).send();
         var unused = answer.whenComplete((events, failure) -> {
             if (answer.isCancelled()) {
                 calls.servers().schedule(Duration.ZERO, answer::cancelCall);
@@ -57,7 +57,7 @@ final class EventsCall extends RetriedCall {
 
     @Override
     RetriedCall again() {
-        return new EventsCall(calls, request.value(), answer, attempt + 1);
+        return new EventsCall(calls, request, answer, attempt + 1);
     }
 
     @Override

@@ -28,7 +28,11 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
         COMMAND(1),
         /** The text is the consistency, the body the query. */
         READ(2),
-        /** Asks for the events after the index {@code value}. */
+        /**
+         * Asks for the events after the index {@code value}. The text says whose: {@link Frame#EVENTS_OF_FIRST} or
+         * {@link Frame#EVENTS_OF_ALL}. Clients of earlier releases send none, and servers of those ignore it: the reply
+         * then has all events, with plain addresses.
+         */
         EVENTS(3),
         /** The client no longer waits for the reply to the request with this number. */
         CANCEL(4),
@@ -69,6 +73,12 @@ record Frame(Kind kind, long number, long value, String text, Bytes body) {
             throw new ProtocolViolationException("there is no frame of the kind " + code);
         }
     }
+
+    /** Asks for the events of the first or only state machine. */
+    static final String EVENTS_OF_FIRST = "first";
+
+    /** Asks for the events of all state machines, with their addresses. */
+    static final String EVENTS_OF_ALL = "all";
 
     private static final Kind[] KINDS = Kind.values();
     private static final int HEAD_BYTES = 1 + 2 * Long.BYTES + Short.BYTES;

@@ -88,7 +88,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
      */
     @Override
     public CompletableFuture<List<Published>> events(long index) {
-        return EventsCall.follow(calls, index);
+        return EventsCall.follow(calls, index, Frame.EVENTS_OF_FIRST);
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.error.ResultTooLongException;
+import io.raftkit.machines.Events;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
@@ -294,7 +295,9 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         if (followed.containsKey(number)) {
             throw new ProtocolViolationException("two requests for events have the number " + number);
         }
-        CompletableFuture<List<Published>> events = node.events(request.value());
+        CompletableFuture<List<Published>> events = request.text().equals(Frame.EVENTS_OF_FIRST)
+                ? node.events(request.value())
+                : node.sessions().eventsOfAll(request.value());
         if (!eventQuota.take(this)) {
             events.cancel(false);
             throw new OverloadedException(
@@ -304,9 +307,13 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         events.whenComplete((published, failure) -> target.accept(
                 published == null
                         ? Failure.encode(number, Objects.requireNonNull(failure))
-                        : unlessTooLong(
-                                new Frame(Kind.PUBLISHED, number, 0, "", Frame.encode(published)),
-                                published.get(0).index())));
+                        : published(number, request.text().isEmpty() ? Events.withPlainMarks(published) : published)));
+    }
+
+    private static Frame published(long number, List<Published> published) {
+        return unlessTooLong(
+                new Frame(Kind.PUBLISHED, number, 0, "", Frame.encode(published)),
+                published.get(0).index());
     }
 
     /** Fails one of this client's event requests, to free its slot for another client. */

@@ -10,6 +10,7 @@ import io.netty.pkitesting.X509Bundle;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.StateMachines;
 import io.raftkit.client.ClientHandshake.Hello;
 import io.raftkit.client.Frame.Kind;
 import io.raftkit.error.InvalidRequestException;
@@ -34,6 +35,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -118,6 +120,33 @@ class ClientPortIT {
             raw.sendRequest(Frame.request(Kind.COMMAND, new SessionRequest.Open(60_000).encode()));
             assertThat(Failure.decode(raw.receiveReply(), 0)).isInstanceOf(NotLeaderException.class);
         }
+    }
+
+    @Test
+    void eachClientGetsTheEventsOfNamedStateMachinesAsItExpects() throws Exception {
+        useInstead(new ServedCluster(
+                id -> ClientPortOptions.DEFAULTS.tokens(READ, WRITE),
+                texts -> StateMachines.of("a", texts.get()).and("b", texts.get())));
+        try (RaftClient client = RaftClient.connect(ClientOptions.DEFAULTS.token(WRITE), cluster.servers())) {
+            get(get(Session.open(client.machine("b"))).propose(Bytes.utf8("y")));
+            write(client, "x");
+            cluster.leader();
+
+            assertThat(contents(get(client.events(0)))).containsExactly(Bytes.utf8("x"));
+            assertThat(contents(get(client.machine("a").events(0)))).containsExactly(Bytes.utf8("x"));
+            assertThat(contents(get(client.machine("b").events(0)))).containsExactly(Bytes.utf8("y"));
+        }
+        try (RawClient released = new RawClient("n1")) { // selects events by their addresses
+            released.greet(new Hello(NodeId.of("n1"), ClusterId.NONE, READ));
+            released.sendRequest(new Frame(Kind.EVENTS, 1, 0, "", Bytes.EMPTY));
+            assertThat(contents(Frame.decodePublished(released.receiveReply().body())))
+                    .map(event -> HexFormat.of().formatHex(event.toByteArray()))
+                    .containsExactly("9e5bd1c736a8f042016279", "9e5bd1c736a8f042016178");
+        }
+    }
+
+    private static List<Bytes> contents(List<Published> published) {
+        return published.stream().flatMap(each -> each.events().stream()).toList();
     }
 
     @Test

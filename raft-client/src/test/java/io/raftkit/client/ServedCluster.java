@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Three nodes in this process that serve clients over TCP. Their stores survive a restart. */
 final class ServedCluster implements AutoCloseable {
@@ -33,7 +34,7 @@ final class ServedCluster implements AutoCloseable {
     private final Map<String, ClientPort> ports = new TreeMap<>();
     private final AtomicInteger queries = new AtomicInteger();
     private volatile CompletableFuture<Boolean> mayApply = CompletableFuture.completedFuture(true);
-    private final TestCluster<Text> nodes = TestCluster.start(3, Text::new);
+    private final TestCluster<StateMachine> nodes;
 
     /** Appends commands to a text, which is the answer to every query, and publishes each. */
     private final class Text implements StateMachine {
@@ -72,6 +73,12 @@ final class ServedCluster implements AutoCloseable {
 
     /** {@code options} are those of each node. */
     ServedCluster(Function<String, ClientPortOptions> options) {
+        this(options, Supplier::get);
+    }
+
+    /** {@code machine} makes the state machine of a node from new texts. */
+    ServedCluster(Function<String, ClientPortOptions> options, Function<Supplier<StateMachine>, StateMachine> machine) {
+        this.nodes = TestCluster.start(3, () -> machine.apply(Text::new));
         this.options = options;
         for (String id : List.of("n1", "n2", "n3")) {
             addresses.put(id, LoopbackPorts.endpoint(NodeId.of(id)));

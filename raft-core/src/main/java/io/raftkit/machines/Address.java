@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *   mark (8 bytes)   length of the name (1 byte)   name in UTF-8   content
  * </pre>
  *
- * <p>The result of a command with an address begins with a byte: whether it was applied.
+ * <p>The result of a command with an address begins with a byte: whether it was applied. If {@code StateMachines}
+ * are nested, there is one header and one such byte for each level.
  *
  * @param header everything before the content
  */
@@ -42,16 +43,21 @@ public record Address(Bytes header) {
 
     /** The address in front of a message; null if it has none. */
     public static @Nullable Address in(Bytes message) {
-        int length = lengthIn(message);
+        int length = endOfHeader(message, 0, MARK);
         return length == 0 ? null : new Address(message.slice(0, length));
     }
 
-    /** The number of bytes of the address in front of a message; 0 if it has none. */
-    public static int lengthIn(Bytes message) {
-        if (message.length() < NAME || message.longAt(0) != MARK) {
-            return 0;
+    /** The end of the header with this mark that begins at {@code at}; {@code at} if there is none. */
+    static int endOfHeader(Bytes message, int at, long mark) {
+        if (message.length() - at < NAME || message.longAt(at) != mark) {
+            return at;
         }
-        return Math.min(NAME + (message.at(Long.BYTES) & 0xFF), message.length());
+        return Math.min(at + NAME + (message.at(at + Long.BYTES) & 0xFF), message.length());
+    }
+
+    /** The address of a state machine inside the one at this address. */
+    public Address then(Address inner) {
+        return new Address(on(inner.header));
     }
 
     public String name() {
@@ -81,6 +87,14 @@ public record Address(Bytes header) {
 
     /** The result of a command that was sent to this address. */
     public Bytes result(Bytes answer) {
+        Bytes result = answer;
+        for (int at = 0; at < header.length(); at = endOfHeader(header, at, MARK)) {
+            result = resultOfOneLevel(result);
+        }
+        return result;
+    }
+
+    private static Bytes resultOfOneLevel(Bytes answer) {
         if (!isApplied(answer)) {
             throw new InvalidRequestException(
                     answer.isEmpty()

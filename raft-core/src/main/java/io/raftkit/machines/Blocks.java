@@ -13,11 +13,25 @@ public final class Blocks {
 
     private Blocks() {}
 
-    /** Writes blocks. Closing it writes the empty block and leaves the outer stream open. */
+    /**
+     * Skips further empty blocks after the end of a stream. Earlier releases wrote one each time the stream was closed.
+     *
+     * @param source supports {@code mark}, and does not continue with four zero bytes otherwise
+     */
+    public static void skipEmpty(DataInputStream source) throws IOException {
+        source.mark(Integer.BYTES);
+        while (source.readInt() == 0) {
+            source.mark(Integer.BYTES);
+        }
+        source.reset();
+    }
+
+    /** Writes blocks. Closing it writes the empty block, once, and leaves the outer stream open. */
     public static final class Output extends OutputStream {
         private final DataOutputStream target;
         private final byte[] block = new byte[MAX_BYTES];
         private int length;
+        private boolean isClosed;
 
         public Output(DataOutputStream target) {
             this.target = target;
@@ -31,6 +45,9 @@ public final class Blocks {
         @Override
         public void write(byte[] source, int offset, int count) throws IOException {
             Objects.checkFromIndexSize(offset, count, source.length);
+            if (isClosed) {
+                throw new IOException("the stream of the snapshot is closed");
+            }
             for (int done = 0; done < count; ) {
                 int next = Math.min(count - done, MAX_BYTES - length);
                 System.arraycopy(source, offset + done, block, length, next);
@@ -50,6 +67,10 @@ public final class Blocks {
 
         @Override
         public void close() throws IOException {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
             if (length > 0) {
                 writeBlock();
             }
@@ -79,6 +100,18 @@ public final class Blocks {
             if (count == 0) {
                 return 0;
             }
+            if (available() == 0) {
+                return -1;
+            }
+            int next = Math.min(count, left);
+            source.readFully(target, offset, next);
+            left -= next;
+            return next;
+        }
+
+        /** The rest of the present block, or the next one: 0 only at the end. */
+        @Override
+        public int available() throws IOException {
             if (left == 0 && !isAtEnd) {
                 left = source.readInt();
                 isAtEnd = left == 0;
@@ -86,13 +119,7 @@ public final class Blocks {
             if (left < 0 || left > MAX_BYTES) {
                 throw new IOException("the snapshot is damaged: a block of " + left + " bytes");
             }
-            if (isAtEnd) {
-                return -1;
-            }
-            int next = Math.min(count, left);
-            source.readFully(target, offset, next);
-            left -= next;
-            return next;
+            return left;
         }
     }
 }

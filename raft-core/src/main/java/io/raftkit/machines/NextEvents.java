@@ -1,19 +1,24 @@
 package io.raftkit.machines;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The next events of one state machine. Asks again if it gets only events of other state machines. */
 public final class NextEvents extends CompletableFuture<List<Published>> {
-    private final Address address;
+    /** Returns the content of an event, or null if it is of another state machine. */
+    private final Function<Bytes, @Nullable Bytes> select;
+
     private final LongFunction<CompletableFuture<List<Published>>> all;
     private volatile CompletableFuture<List<Published>> request = this;
 
-    private NextEvents(Address address, LongFunction<CompletableFuture<List<Published>>> all) {
-        this.address = address;
+    private NextEvents(Function<Bytes, @Nullable Bytes> select, LongFunction<CompletableFuture<List<Published>>> all) {
+        this.select = select;
         this.all = all;
         var unused = whenComplete((result, failure) -> request.cancel(false));
     }
@@ -25,7 +30,15 @@ public final class NextEvents extends CompletableFuture<List<Published>> {
      */
     public static CompletableFuture<List<Published>> after(
             long index, Address address, LongFunction<CompletableFuture<List<Published>>> all) {
-        NextEvents next = new NextEvents(address, all);
+        NextEvents next = new NextEvents(event -> Events.at(address, event), all);
+        next.follow(index);
+        return next;
+    }
+
+    /** Waits for the events of the first or only state machine after {@code index}. */
+    public static CompletableFuture<List<Published>> after(
+            long index, LongFunction<CompletableFuture<List<Published>>> all) {
+        NextEvents next = new NextEvents(Events::withoutName, all);
         next.follow(index);
         return next;
     }
@@ -54,11 +67,13 @@ public final class NextEvents extends CompletableFuture<List<Published>> {
     }
 
     private Published own(Published published) {
-        return new Published(
-                published.index(),
-                published.events().stream()
-                        .filter(event -> Objects.equals(Address.in(event), address))
-                        .map(address::contentOf)
-                        .toList());
+        List<Bytes> own = new ArrayList<>(published.events().size());
+        for (Bytes event : published.events()) {
+            Bytes content = select.apply(event);
+            if (content != null) {
+                own.add(content);
+            }
+        }
+        return new Published(published.index(), own);
     }
 }

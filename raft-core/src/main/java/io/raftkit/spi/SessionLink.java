@@ -4,12 +4,14 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
+import io.raftkit.model.Published;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * How a {@code Session} reaches the cluster: the part of a node or a client that only sessions use. Applications do not
- * call it.
+ * How a {@code Session} reaches the cluster: the part of a node or a client that only sessions and {@code
+ * RaftAccess.machine} use. Applications do not call it.
  */
 public interface SessionLink {
     /**
@@ -19,6 +21,16 @@ public interface SessionLink {
 
     /** Proposes a request like {@link #applyRequest(Bytes)}, but sends it to this cluster only. */
     CompletableFuture<Applied> applyRequest(Bytes request, ClusterId only);
+
+    /**
+     * Like {@code RaftAccess.events}, but returns the events of all state machines, each with an internal address. By
+     * default, it fails with {@link UnsupportedOperationException}.
+     */
+    default CompletableFuture<List<Published>> eventsOfAll(long index) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException(getClass().getName()
+                        + " has no events of named state machines: let it pass eventsOfAll on to the link of a node"));
+    }
 
     /** The cluster that requests go to; {@link ClusterId#NONE} until it is known. */
     ClusterId cluster();

@@ -1,6 +1,6 @@
 package io.raftkit.runtime.checksum;
 
-import io.raftkit.machines.Address;
+import io.raftkit.machines.Events;
 import io.raftkit.model.Bytes;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -90,7 +90,7 @@ public final class RunChecksums {
      */
     public void addEvent(Bytes event) {
         if (isEnabled) {
-            add(event, Address.lengthIn(event));
+            add(event, Events.lengthOfAddress(event));
         }
     }
 

@@ -90,7 +90,7 @@ public final class ClientRequests {
         return submit(Request.QUERY, started -> started.reads().readWithin(stalenessNanos, query));
     }
 
-    /** See {@code RaftAccess.events}. */
+    /** See {@code SessionLink.eventsOfAll}. */
     public CompletableFuture<List<Published>> events(long index) {
         return submit(started -> started.events().after(index));
     }

@@ -5,6 +5,7 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
+import io.raftkit.model.Published;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.Lifecycle;
@@ -13,6 +14,7 @@ import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -51,6 +53,11 @@ public final class NodeSessionLink implements SessionLink {
                 ? applyRequest(request)
                 : CompletableFuture.failedFuture(
                         new NotLeaderException(settings + " does not belong to the cluster " + only, null));
+    }
+
+    @Override
+    public CompletableFuture<List<Published>> eventsOfAll(long index) {
+        return requests.events(index);
     }
 
     @Override

@@ -45,9 +45,25 @@ public final class SnapshotReader {
     /** The stream fails once the node stops, so that closing the node does not wait until a large state is restored. */
     public InputStream open(Snapshot snapshot) throws IOException {
         return new BufferedInputStream(new FilterInputStream(store.open(snapshot)) {
+            private long left = snapshot.sizeBytes();
+
+            /** The same with every store, so that a read fills its array and only the end of the state has 0. */
+            @Override
+            public int available() {
+                return (int) Math.min(left, Integer.MAX_VALUE);
+            }
+
+            @Override
+            public long skip(long count) throws IOException {
+                long skipped = in.skip(count);
+                left -= skipped;
+                return skipped;
+            }
+
             @Override
             public int read(byte[] target, int from, int length) throws IOException {
                 int count = in.read(target, from, length);
+                left = count < 0 ? 0 : Math.max(0, left - count);
                 throttle.acquire(Math.max(0, count));
                 return count;
             }

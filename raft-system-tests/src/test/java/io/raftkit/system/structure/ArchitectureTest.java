@@ -136,7 +136,11 @@ class ArchitectureTest {
             "raft-snapshot",
             Set.of("libraries.Library"),
             "raft-client",
-            Set.of("session.SessionRequest", "transport.netty.wire.*", "transport.netty.tls.PlainText"),
+            Set.of(
+                    "machines.Events",
+                    "session.SessionRequest",
+                    "transport.netty.wire.*",
+                    "transport.netty.tls.PlainText"),
             "raft-testkit",
             Set.of(
                     "consensus.CommandStamp",

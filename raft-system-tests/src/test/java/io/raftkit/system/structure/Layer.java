@@ -22,7 +22,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
     static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
     static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
-    static final Layer MACHINES = layer("machines..", MODEL, ERROR);
+    static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
     static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, LIBRARIES);
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
@@ -31,7 +31,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
-    static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, SESSION, API, CODEC, NETTY);
+    static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, MACHINES, SESSION, API, CODEC, NETTY);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, TYPED, LIBRARIES);
     static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, LIBRARIES);
     static final Layer COORDINATION = layer("coordination", MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);

@@ -1,0 +1,86 @@
+package io.raftkit.machines;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Published;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the events of several state machines apart. A node keeps each with the {@link Address} of its state machine in
+ * front, and with another mark in it if that is the first one. Followers get the events of one state machine, without
+ * an address:
+ *
+ * <pre>
+ *   kept                   events()   machine("a").events()   machine("b").events()
+ *   first mark, "a", x     x          x
+ *   mark, "b", y                                              y
+ * </pre>
+ */
+public final class Events {
+    /** Differs from {@link Address#MARK} in its last byte only. */
+    private static final long MARK_OF_FIRST = Address.MARK + 1;
+
+    private static final int LAST_BYTE_OF_MARK = Long.BYTES - 1;
+
+    private Events() {}
+
+    /** An event of the first state machine, which has this address, as a node keeps it. */
+    public static Bytes ofFirst(Address address, Bytes content) {
+        byte[] event = new byte[address.header().length() + content.length()];
+        address.header().copyTo(event, 0);
+        content.copyTo(event, address.header().length());
+        event[LAST_BYTE_OF_MARK] = (byte) MARK_OF_FIRST;
+        return Bytes.wrap(event);
+    }
+
+    /** The number of bytes in front of the content of an event. */
+    public static int lengthOfAddress(Bytes event) {
+        int at = 0;
+        while (endOfEitherHeader(event, at) > at) {
+            at = endOfEitherHeader(event, at);
+        }
+        return at;
+    }
+
+    /** The content of an event of the first or only state machine; null if it is another one's. */
+    static @Nullable Bytes withoutName(Bytes event) {
+        int at = 0;
+        while (Address.endOfHeader(event, at, MARK_OF_FIRST) > at) { // StateMachines may be nested
+            at = Address.endOfHeader(event, at, MARK_OF_FIRST);
+        }
+        Bytes content = at == 0 ? event : event.slice(at);
+        return Address.in(content) == null ? content : null;
+    }
+
+    /** The content of an event of the state machine at an address; null if it is another one's. */
+    static @Nullable Bytes at(Address address, Bytes event) {
+        int length = address.header().length();
+        boolean isOwn = event.length() >= length
+                && withPlainMarks(event.slice(0, length)).equals(address.header());
+        return isOwn ? withoutName(event.slice(length)) : null;
+    }
+
+    /** Events as clients of earlier releases expect them, which know only {@link Address#MARK}. */
+    public static List<Published> withPlainMarks(List<Published> published) {
+        return published.stream()
+                .map(each -> new Published(
+                        each.index(),
+                        each.events().stream().map(Events::withPlainMarks).toList()))
+                .toList();
+    }
+
+    private static Bytes withPlainMarks(Bytes event) {
+        if (endOfEitherHeader(event, 0) == 0) {
+            return event;
+        }
+        byte[] plain = event.toByteArray();
+        for (int at = 0; endOfEitherHeader(event, at) > at; at = endOfEitherHeader(event, at)) {
+            plain[at + LAST_BYTE_OF_MARK] = (byte) Address.MARK;
+        }
+        return Bytes.wrap(plain);
+    }
+
+    private static int endOfEitherHeader(Bytes event, int at) {
+        return Math.max(Address.endOfHeader(event, at, Address.MARK), Address.endOfHeader(event, at, MARK_OF_FIRST));
+    }
+}

@@ -1,0 +1,136 @@
+package io.raftkit.machines;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One of several {@code StateMachines}. A snapshot may lack any but the first, which must then be empty again. A state
+ * machine has no method for that, so its initial state is captured before its first change.
+ */
+public final class Part {
+    private static final Logger LOG = LoggerFactory.getLogger(Part.class);
+    private static final int MAX_INITIAL_BYTES = 1 << 20;
+
+    private final Address address;
+    private final StateMachine machine;
+    private final int since;
+    private final boolean isFirst;
+
+    private boolean isChanged;
+
+    /** The state before the first change; null until then, or if it could not be captured. */
+    private @Nullable Bytes initial;
+
+    private Part(Address address, StateMachine machine, int since, boolean isFirst) {
+        this.address = address;
+        this.machine = machine;
+        this.since = since;
+        this.isFirst = isFirst;
+    }
+
+    public static Part first(Address address, StateMachine machine) {
+        return new Part(address, machine, 0, true);
+    }
+
+    /** A further state machine, which is in force from the application version {@code since} on. */
+    public static Part further(Address address, StateMachine machine, int since) {
+        return new Part(address, machine, since, false);
+    }
+
+    /** The application version that introduces the state machine. */
+    public int since() {
+        return since;
+    }
+
+    public boolean isFirst() {
+        return isFirst;
+    }
+
+    /** The state machine, for calls that do not change it. */
+    public StateMachine machine() {
+        return machine;
+    }
+
+    /** The state machine, for a call that may change it. */
+    public StateMachine toChange() {
+        if (!isChanged && !isFirst && initial == null) {
+            initial = captureInitial();
+        }
+        isChanged = true;
+        return machine;
+    }
+
+    /** Whether all members had the state machine when an entry was proposed. */
+    public boolean isInForce(ApplyContext context) {
+        return context.applicationVersion() >= since;
+    }
+
+    /** The context of an entry for this state machine, which puts the address on its events. */
+    public ApplyContext contextOf(ApplyContext context) {
+        return context.withPublisher(
+                event -> context.publish(isFirst ? Events.ofFirst(address, event) : address.on(event)));
+    }
+
+    /**
+     * Empties a state machine that is not in force yet. Below {@link Levels#REVISED_RULES} it is told of ended
+     * sessions, and each server replays another number of those entries, depending on its snapshot.
+     */
+    public void resetUnlessInForce(ApplyContext context) {
+        if (isChanged && initial != null && context.features() >= Levels.REVISED_RULES && !isInForce(context)) {
+            try {
+                reset();
+            } catch (IOException e) {
+                throw new UncheckedIOException(
+                        "the state machine " + address.name() + " cannot restore its initial state", e);
+            }
+        }
+    }
+
+    /** Returns the state machine to its initial state. */
+    public void reset() throws IOException {
+        if (isChanged && initial != null) {
+            machine.restore(initial.asInputStream());
+            isChanged = false;
+        } else if (isChanged) {
+            LOG.warn(
+                    "the snapshot lacks the state machine {}, which keeps its present state on this server:"
+                            + " restart the server to empty it",
+                    address.name());
+        }
+    }
+
+    private @Nullable Bytes captureInitial() {
+        ByteArrayOutputStream state = new ByteArrayOutputStream();
+        try (Capture capture = machine.capture()) {
+            capture.writeTo(new OutputStream() {
+                @Override
+                public void write(int value) throws IOException {
+                    write(new byte[] {(byte) value}, 0, 1);
+                }
+
+                @Override
+                public void write(byte[] source, int offset, int count) throws IOException {
+                    if (count > MAX_INITIAL_BYTES - state.size()) {
+                        throw new IOException("it has more than " + MAX_INITIAL_BYTES + " bytes");
+                    }
+                    state.write(source, offset, count);
+                }
+            });
+            return Bytes.wrap(state.toByteArray());
+        } catch (IOException | RuntimeException e) {
+            // Alone, a state machine also goes on if a capture fails.
+            LOG.info("the initial state of the state machine {} is not kept: {}", address.name(), e.toString());
+            return null;
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.raftkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.fixtures.Text;
+import io.raftkit.machines.Address;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** A state machine uses the streams of snapshots inside {@link StateMachines} as it may alone. */
+class SharedSnapshotsTest {
+    private static final String LARGE = "x".repeat(200_000);
+
+    /** Closes the streams that it gets, and reads ahead. */
+    private static final class Closing extends Text {
+        @Override
+        public Capture capture() {
+            Bytes state = Bytes.utf8(text());
+            return target -> {
+                try (target) {
+                    state.writeTo(target);
+                }
+            };
+        }
+
+        @Override
+        public void restore(InputStream source) throws IOException {
+            try (source) {
+                super.restore(source);
+            }
+        }
+    }
+
+    /** Relies on what the stream of a node offers: marks, {@code available}, and reads that fill their array. */
+    private static final class Demanding extends Text {
+        @Override
+        public void restore(InputStream source) throws IOException {
+            source.mark(1);
+            assertThat(source.read()).isEqualTo('x');
+            source.reset();
+            assertThat(source.available()).isPositive();
+            byte[] state = new byte[LARGE.length()];
+            assertThat(source.read(state)).isEqualTo(state.length);
+            assertThat(source.available()).isZero();
+            replace(Bytes.wrap(state).toUtf8());
+        }
+    }
+
+    private static StateMachines three(Supplier<StateMachine> machine) {
+        return StateMachines.of("a", machine.get()).and("b", machine.get()).and("c", machine.get());
+    }
+
+    private static void write(StateMachine all, String name, String text) {
+        all.apply(new ApplyContext(1, 1, 1), Address.of(name).on(Bytes.utf8(text)));
+    }
+
+    private static List<String> read(StateMachine all, String... names) {
+        return List.of(names).stream()
+                .map(name -> all.query(Address.of(name).header()).toUtf8())
+                .toList();
+    }
+
+    static InputStream snapshot(StateMachine machine) throws IOException {
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        try (Capture capture = machine.capture()) {
+            capture.writeTo(written);
+        }
+        return Bytes.wrap(written.toByteArray()).asInputStream();
+    }
+
+    @Test
+    void closingTheStreamsChangesNothing() throws IOException {
+        StateMachines closing = three(Closing::new);
+        StateMachines plain = three(Text::new);
+        for (StateMachines all : List.of(closing, plain)) {
+            write(all, "a", LARGE);
+            write(all, "c", "three");
+        }
+        assertThat(snapshot(closing).readAllBytes())
+                .as("members of earlier releases can read it")
+                .isEqualTo(snapshot(plain).readAllBytes());
+
+        StateMachines restored = three(Closing::new);
+        restored.restore(snapshot(closing));
+        assertThat(read(restored, "a", "b", "c")).containsExactly(LARGE, "", "three");
+    }
+
+    /** Written by the release 9a67eb78. The stream was closed once by a and d, twice by b, and not by c. */
+    @Test
+    void aReleasedSnapshotWithClosedStreamsIsRestored() throws IOException {
+        byte[] released = HexFormat.of()
+                .parseHex("9e5bd1c736a8f04200000004"
+                        + "000161000000036f6e650000000000000000"
+                        + "000162000000000000000000000000"
+                        + "00016300000005746872656500000000"
+                        + "00016400000004666f75720000000000000000");
+        StateMachines all = three(Closing::new).and("d", new Closing());
+        InputStream source = Bytes.wrap(released).asInputStream();
+
+        all.restore(source);
+
+        assertThat(read(all, "a", "b", "c", "d")).containsExactly("one", "", "three", "four");
+        assertThat(source.read()).isEqualTo(-1);
+    }
+
+    @Test
+    void aWriteAfterClosingFailsTheSnapshot() {
+        StateMachines all = three(() -> new Text() {
+            @Override
+            public Capture capture() {
+                return target -> {
+                    target.close();
+                    target.write(1);
+                };
+            }
+        });
+        write(all, "b", "two");
+        assertThatThrownBy(() -> snapshot(all)).isInstanceOf(IOException.class).hasMessageContaining("closed");
+    }
+
+    @Test
+    void theStreamOffersWhatThatOfANodeDoes() throws IOException {
+        StateMachines all = StateMachines.of("a", new Text()).and("b", new Text());
+        write(all, "a", LARGE);
+        StateMachines onlyFirst = StateMachines.of("a", new Demanding());
+        onlyFirst.restore(snapshot(all));
+        assertThat(read(onlyFirst, "a")).containsExactly(LARGE);
+
+        write(all, "b", LARGE);
+        StateMachines both = StateMachines.of("a", new Demanding()).and("b", new Demanding());
+        both.restore(snapshot(all));
+        assertThat(read(both, "a", "b")).containsExactly(LARGE, LARGE);
+    }
+
+    @Test
+    void aStateMachineThatTheSnapshotLacksIsEmptyAfterwards() throws IOException {
+        StateMachines two = StateMachines.of("a", new Text()).and("b", new Text());
+        write(two, "a", "one");
+        InputStream ofFirst = snapshot(two);
+        write(two, "b", "two");
+        StateMachines all = three(Text::new);
+        write(all, "c", "stale");
+
+        all.restore(snapshot(two));
+        assertThat(read(all, "a", "b", "c")).containsExactly("one", "two", "");
+
+        write(all, "c", "stale");
+        all.restore(ofFirst);
+        assertThat(read(all, "a", "b", "c")).containsExactly("one", "", "");
+    }
+
+    @Test
+    void aStateMachineThatCannotBeCapturedStillGetsCommands() {
+        StateMachines all = three(() -> new Text() {
+            @Override
+            public Capture capture() {
+                throw new UnsupportedOperationException();
+            }
+        });
+        write(all, "b", "two");
+        assertThat(read(all, "b")).containsExactly("two");
+    }
+}
