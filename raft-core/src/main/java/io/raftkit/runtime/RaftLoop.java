@@ -140,7 +140,7 @@ final class RaftLoop implements Effect.Visitor {
         }
         applier.logIsDurableTo(core.durableIndex());
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
-        status = core.status(applier.lastApplied());
+        status = withLastApplied(core.status(0));
         core.setBehind(lag.update(status, raft.nanoTime()));
         setTimer();
     }
@@ -176,8 +176,12 @@ final class RaftLoop implements Effect.Visitor {
 
     /** The status after the latest step; a node that has stopped neither leads nor follows. From any thread. */
     NodeStatus status() {
-        NodeStatus latest = status.withLastApplied(applier.lastApplied());
+        NodeStatus latest = withLastApplied(status);
         return lifecycle.isRunning() ? latest : latest.stopped();
+    }
+
+    private NodeStatus withLastApplied(NodeStatus ofCore) {
+        return ofCore.withLastApplied(snapshotInstaller.lastApplied(ofCore));
     }
 
     @Override
@@ -313,7 +317,7 @@ final class RaftLoop implements Effect.Visitor {
 
     @Override
     public void roleChanged(Effect.RoleChanged effect) {
-        NodeStatus changed = core.status(applier.lastApplied());
+        NodeStatus changed = withLastApplied(core.status(0));
         if (!changed.isLeader()) {
             replicator.stop();
             snapshotSender.stopOffering();

@@ -38,7 +38,7 @@ final class SnapshotInstaller {
     private volatile Effect.@Nullable FetchSnapshot refused;
 
     /** The last entry of the snapshot that the state was last told to restore ahead of the log. */
-    private long restoring;
+    private volatile long restoring;
 
     @Inject
     SnapshotInstaller(
@@ -90,5 +90,11 @@ final class SnapshotInstaller {
             applier.restoreAheadOfLog(received.snapshot(), () -> inbox.offer(received));
         }
         return true;
+    }
+
+    /** The last applied entry, without those of a snapshot that the core does not know yet. From any thread. */
+    long lastApplied(NodeStatus ofCore) {
+        long applied = applier.lastApplied();
+        return restoring > ofCore.commitIndex() ? Math.min(applied, ofCore.commitIndex()) : applied;
     }
 }

@@ -317,6 +317,24 @@ class MixedDurabilityTest {
     }
 
     @Test
+    void theStatusShowsAReceivedStateOnlyWhenTheLogHasFollowed() {
+        ALL.forEach(this::startOnDisk);
+        cluster.awaitLeaderOtherThan("n3");
+        cluster.stop("n3");
+        propose("ab");
+        cluster.pass(UNTIL_COMMITTED);
+
+        CompletableFuture<NodeStatus> between = new CompletableFuture<>();
+        disk("n3").duringRestore = () ->
+                cluster.loop.execute(() -> between.complete(cluster.node("n3").status()));
+        RaftNode behind = startOnDisk("n3");
+        NodeStatus status = cluster.get(between);
+        assertThat(status.firstIndex()).isEqualTo(1);
+        assertThat(status.lastApplied()).isLessThanOrEqualTo(status.commitIndex());
+        assertThat(text(behind)).isEqualTo("ab");
+    }
+
+    @Test
     void aClusterIsRecoveredFromALogThatWasKept() {
         ALL.forEach(this::start);
         cluster.awaitLeaderOtherThan("n3");
