@@ -87,6 +87,13 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
+      <plugin> <!-- These tests run Spring Boot 4. ConsumersIT in raft-system-tests runs 3. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <classpathDependencyExcludes>org.springframework.boot:spring-boot-actuator</classpathDependencyExcludes>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 </project>
