@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.raftkit.model.Bytes;
 import java.time.Instant;
@@ -86,6 +88,17 @@ class JsonRefusalTest {
         refuses(flavour, Keyed.class, "Keyed.sums", "keys");
         refuses(flavour, Twice.class, "Twice.value", "Optional");
         refuses(flavour, Hiding.class, "Hide.secret", "Secret");
+    }
+
+    static final class Marker {}
+
+    @Test
+    void classWithoutFieldsIsRefusedOnlyIfTheMapperWouldNotWriteIt() {
+        refuses(Flavour.JACKSON_2, Marker.class, "Marker");
+        refuses(Flavour.JACKSON_3, Marker.class, "Marker");
+
+        ObjectMapper lenient = new ObjectMapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+        assertThat(JsonCodec.of(Marker.class, lenient).encode(new Marker())).isEqualTo(Bytes.utf8("{}"));
     }
 
     record Anything(Map<String, Object> values) {}

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
@@ -69,7 +70,9 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
 
     private boolean isWritable() throws JsonFailure {
         try {
-            return !(json.getSerializerProviderInstance().findValueSerializer(type) instanceof UnknownSerializer);
+            return !(json.getSerializerProviderInstance().findValueSerializer(type) instanceof UnknownSerializer)
+                    || (raw().getDeclaredFields().length == 0
+                            && !json.isEnabled(SerializationFeature.FAIL_ON_EMPTY_BEANS));
         } catch (JsonMappingException e) {
             throw Jackson2Mapper.failure(e);
         }

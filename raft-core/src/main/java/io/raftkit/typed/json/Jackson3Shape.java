@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.deser.AbstractDeserializer;
@@ -66,7 +67,8 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     private boolean isWritable() throws JsonFailure {
         try {
             return !(json._serializationContext().findValueSerializer(type) instanceof UnknownSerializer)
-                    || raw().getDeclaredFields().length == 0;
+                    || (raw().getDeclaredFields().length == 0
+                            && !json.isEnabled(SerializationFeature.FAIL_ON_EMPTY_BEANS));
         } catch (JacksonException e) {
             throw Jackson3Mapper.failure(e);
         }
