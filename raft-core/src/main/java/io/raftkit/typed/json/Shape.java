@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How a mapper treats a declared type, after its modules and annotations. {@link TypeAnalysis} draws the conclusions. */
+/** How a mapper treats a declared type, after its modules and annotations. Input for {@link TypeAnalysis}. */
 interface Shape {
     /** How values are read. */
     enum Kind {

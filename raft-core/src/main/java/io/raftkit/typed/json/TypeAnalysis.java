@@ -69,8 +69,8 @@ final class TypeAnalysis {
                 throw refusal(
                         place,
                         "would be read as maps, lists and numbers, whatever was written, because it has the type "
-                                + shape.raw().getSimpleName() + " or lacks a type argument. Declare the exact type,"
-                                + " for the codec itself by GenericType, or accept that by @JsonDeserialize on a field");
+                                + shape.raw().getSimpleName() + " or lacks a type argument. Declare the exact type"
+                                + " (for the codec itself, by GenericType), or exempt a field by @JsonDeserialize");
             }
             if (kind == Shape.Kind.OPAQUE && !isTagged) {
                 throw opaque(shape, place);

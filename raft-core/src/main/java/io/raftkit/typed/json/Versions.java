@@ -81,9 +81,9 @@ record Versions(int type, Map<String, Integer> constants) {
     }
 
     static IllegalArgumentException unsupported(Member member) {
-        return new IllegalArgumentException(
-                "a field of " + member.getDeclaringClass().getSimpleName()
-                        + " has @Since and also a deserializer, a converter or @JsonUnwrapped. Put its value into a record");
+        String owner = member.getDeclaringClass().getSimpleName();
+        return new IllegalArgumentException("a field of " + owner + " has @Since and also a deserializer, a converter"
+                + " or @JsonUnwrapped. Put its value into a record");
     }
 
     private static int value(@Nullable Since since) {
