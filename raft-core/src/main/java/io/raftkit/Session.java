@@ -97,7 +97,8 @@ public final class Session implements AutoCloseable {
      * and with {@code SessionExpiredException} if the session has ended, for instance because its process was gone for
      * longer than its timeout: it is unknown then whether the command was applied, but it will not be later. If the
      * session had already received the answer, it is no longer kept, and the future fails with {@code
-     * ResultTooLongException}: the command was applied. It fails with {@code OutcomeUnknownException} if {@code access}
+     * ResultTooLongException}: the command was applied. If the node that is asked refuses the command, it may have been
+     * skipped instead, and the future fails with {@code OutcomeUnknownException}. It also does if {@code access}
      * reaches another cluster than the session did, also after a recovery.
      *
      * @param handle the handle of the {@link UndecidedException}

@@ -2,6 +2,7 @@ package io.raftkit.session;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.RaftException;
 import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.SessionExpiredException;
 import io.raftkit.error.UndecidedException;
@@ -176,9 +177,7 @@ public final class OutcomeQuery {
         SessionResponse response = SessionResponse.decode(applied.result());
         switch (response.status()) {
             case DONE -> answer.complete(response.result());
-            case ANSWERED ->
-                answer.completeExceptionally(new ResultTooLongException(
-                        "the command was applied, but its answer is no longer kept", applied.index()));
+            case ANSWERED -> answer.completeExceptionally(noLongerKept(applied.index()));
             case SKIPPED ->
                 answer.completeExceptionally(new InvalidRequestException(
                         "the command was not applied, and will not be: a node has refused it"));
@@ -187,6 +186,15 @@ public final class OutcomeQuery {
                         "the session has expired: the command may have been applied before, but will not be later"));
             default -> askAgain();
         }
+    }
+
+    /** The cluster no longer knows whether it has applied or skipped the command, but skips only refused ones. */
+    private RaftException noLongerKept(long index) {
+        int last = requests.size() - 1;
+        return refused.contains(last) || SessionRequest.decode(requests.get(last)) instanceof SessionRequest.Skip
+                ? new OutcomeUnknownException("the command is decided, but its answer is no longer kept. A node has"
+                        + " refused it, so it was applied only if another node had accepted it before")
+                : new ResultTooLongException("the command was applied, but its answer is no longer kept", index);
     }
 
     private void askAgain() {

@@ -9,7 +9,9 @@ import io.raftkit.RaftNodeBuilder;
 import io.raftkit.Session;
 import io.raftkit.StateMachines;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.ResultLostException;
+import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.UndecidedException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
@@ -183,6 +185,28 @@ class CheckedCommandsTest {
 
         assertThat(SUM.result(cluster.get(Session.ask(refusing, handle, Duration.ofSeconds(3)))))
                 .isEqualTo(7);
+    }
+
+    @Test
+    void refusedCommandIsNotReportedAsAppliedOnceItsAnswerIsDiscarded() {
+        RaftNode follower = start(Levels.NEWEST, CheckedCommandsTest::sum);
+        Session session = cluster.get(Session.open(follower));
+        CompletableFuture<Bytes> first = session.propose(Bytes.utf8("1"));
+        cluster.cut(follower.id().value(), Duration.ofSeconds(2));
+        CompletableFuture<Bytes> behind = session.propose(Bytes.utf8("2"), Duration.ofSeconds(1));
+        cluster.await(behind::isDone);
+        Bytes valid = behind.handle((result, failure) -> ((UndecidedException) failure).handle())
+                .join();
+        byte[] garbage = valid.toByteArray();
+        garbage[garbage.length - 1] = 'x'; // the handle ends with the command
+        cluster.get(first);
+        cluster.get(session.propose(Bytes.utf8("3")));
+        cluster.get(session.propose(Bytes.utf8("4")));
+
+        assertThatThrownBy(() -> cluster.get(Session.ask(follower, valid, Duration.ofSeconds(5))))
+                .hasCauseInstanceOf(ResultTooLongException.class);
+        assertThatThrownBy(() -> cluster.get(Session.ask(follower, Bytes.wrap(garbage), Duration.ofSeconds(5))))
+                .hasCauseInstanceOf(OutcomeUnknownException.class);
     }
 
     private static Codec<Long> refusingAll() {
