@@ -53,8 +53,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Recover one survivor only: the one with the greatest {@link Evidence}. Writes that only the lost members had are
  * missing in it. Its last entries may be writes whose clients never got an answer.
  *
- * <p>For a server without a snapshot store, pass a new {@code MemorySnapshotStore}. Servers that join the new cluster
- * begin with a snapshot, so those with a durable log need a durable snapshot store or a state on disk.
+ * <p>For a server without a snapshot store, pass a new {@code MemorySnapshotStore}, or {@code
+ * MemoryLogStore.snapshots()} if its log is in memory. Servers that join the new cluster begin with a snapshot, so
+ * those with a durable log need a durable snapshot store or a state on disk.
  */
 public final class Survivor implements AutoCloseable {
     private final LogStore log;

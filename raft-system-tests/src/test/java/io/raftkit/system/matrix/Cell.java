@@ -1,0 +1,66 @@
+package io.raftkit.system.matrix;
+
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** One combination. Each component is a dimension of the matrix, and must be an enum. */
+record Cell(
+        Commands commands,
+        State state,
+        Sharing sharing,
+        Log log,
+        Snapshots snapshots,
+        Network network,
+        WayIn wayIn,
+        Wiring wiring) {
+
+    /** Where the state machine keeps its state. */
+    enum State {
+        ON_HEAP,
+        ON_DISK
+    }
+
+    /** The product of all dimensions, always in the same order. */
+    static List<Cell> all() {
+        Stream<List<Object>> rows = Stream.of(List.of());
+        for (RecordComponent dimension : Cell.class.getRecordComponents()) {
+            rows = rows.flatMap(row -> Stream.of(dimension.getType().getEnumConstants())
+                    .map(value -> Stream.concat(row.stream(), Stream.of(value)).toList()));
+        }
+        return rows.map(Cell::of).toList();
+    }
+
+    private static Cell of(List<Object> values) {
+        try {
+            return (Cell) Cell.class.getDeclaredConstructors()[0].newInstance(values.toArray());
+        } catch (ReflectiveOperationException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    Cell with(Snapshots other) {
+        return new Cell(commands, state, sharing, log, other, network, wayIn, wiring);
+    }
+
+    /** The constant of each dimension. */
+    List<Enum<?>> values() {
+        return Stream.concat(storage().stream(), surroundings().stream()).toList();
+    }
+
+    /** The constants that decide what is stored, and how. */
+    List<Enum<?>> storage() {
+        return List.of(commands, state, sharing, log, snapshots);
+    }
+
+    /** The constants that decide how requests and messages travel, and who creates the objects. */
+    List<Enum<?>> surroundings() {
+        return List.of(network, wayIn, wiring);
+    }
+
+    @Override
+    public String toString() {
+        return values().stream().map(Enum::name).collect(Collectors.joining(","));
+    }
+}

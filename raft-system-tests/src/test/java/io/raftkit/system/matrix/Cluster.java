@@ -1,0 +1,242 @@
+package io.raftkit.system.matrix;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.NodeOptions;
+import io.raftkit.RaftNode;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.ProposalLostException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.examples.Eventually;
+import io.raftkit.memory.MemoryLogStore;
+import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Snapshot;
+import io.raftkit.recovery.Survivor;
+import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.storage.mapdb.MapDbState;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The running nodes of one cell. Every wait ends as soon as one of them has failed.
+ *
+ * <p>{@code TestCluster} does not fit here: it builds the nodes itself, and its members are fixed.
+ */
+final class Cluster implements AutoCloseable {
+    /** A snapshot is taken, or a state on disk committed, after so many entries. */
+    static final int SNAPSHOT_ENTRIES = 8;
+
+    static final String STATE_DIRECTORY = "state";
+
+    private static final RaftConfig CONFIG = RaftConfig.builder()
+            .electionTimeout(Duration.ofMillis(400))
+            .heartbeatInterval(Duration.ofMillis(80))
+            .snapshotEntries(SNAPSHOT_ENTRIES)
+            .trailingEntries(4)
+            .trailingBytes(512)
+            .build();
+
+    private static final long CACHE_BYTES = 1 << 20;
+    private static final long ANSWER_LIMIT_SECONDS = 180;
+
+    private record Running(RaftNode node, Optional<MapDbState> state) {}
+
+    private final Map<Host, Running> running = new LinkedHashMap<>();
+    private final Queue<NodeId> installedSnapshots = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Void> failed = new CompletableFuture<>();
+    private final Cell cell;
+
+    Cluster(Cell cell) {
+        this.cell = cell;
+    }
+
+    Cell cell() {
+        return cell;
+    }
+
+    /** Builds and starts a node with this version of the application. */
+    RaftNode start(Host host, NodeOptions options, int version) {
+        return start(host, options, version, cell.snapshots());
+    }
+
+    /** Starts a node whose snapshot store may differ from that of the cell. */
+    RaftNode start(Host host, NodeOptions options, int version, Snapshots snapshots) {
+        Optional<MapDbState> state = openState(host);
+        try {
+            StateMachine first = state.map(cell.commands()::onDisk).orElseGet(cell.commands()::onHeap);
+            StateMachine machine = cell.sharing().combine(first, cell.commands(), version);
+            NodeOptions complete = options.with(
+                    node -> node.config(CONFIG).applicationVersion(version).listener(listener(host)));
+            RaftNode node = cell.wiring()
+                    .build(cell.with(snapshots), host, machine, complete)
+                    .start();
+            running.put(host, new Running(node, state));
+            return node;
+        } catch (RuntimeException e) {
+            state.ifPresent(MapDbState::close);
+            throw e;
+        }
+    }
+
+    private Optional<MapDbState> openState(Host host) {
+        return cell.state() == Cell.State.ON_DISK
+                ? Optional.of(MapDbState.open(host.directory(STATE_DIRECTORY), CACHE_BYTES))
+                : Optional.empty();
+    }
+
+    private NodeListener listener(Host host) {
+        return new NodeListener() {
+            @Override
+            public void snapshotInstalled(Snapshot snapshot) {
+                installedSnapshots.add(host.endpoint.id());
+            }
+
+            @Override
+            public void failed(Throwable cause) {
+                failed.completeExceptionally(new AssertionError(host.endpoint.id() + " has failed: " + cause, cause));
+            }
+        };
+    }
+
+    /** Closes a node. If its log is durable, its process ends too; otherwise that would be the end of its data. */
+    void stop(Host host) {
+        Running stopped = Objects.requireNonNull(running.remove(host));
+        try {
+            stopped.node().close();
+        } finally {
+            stopped.state().ifPresent(MapDbState::close);
+        }
+        if (cell.log().isDurable) {
+            host.endProcess();
+        }
+    }
+
+    void stopAll() {
+        List.copyOf(running.keySet()).forEach(this::stop);
+    }
+
+    /** Makes a stopped member the only member of a new cluster. */
+    void recover(Host host) {
+        NodeId id = host.endpoint.id();
+        LogStore log = cell.log().create(host);
+        SnapshotStore snapshots = cell.snapshots()
+                .create(host)
+                .orElseGet(() -> log instanceof MemoryLogStore memory ? memory.snapshots() : new MemorySnapshotStore());
+        Optional<MapDbState> state = openState(host);
+        try (Survivor survivor = state.isPresent()
+                ? Survivor.open(GroupId.DEFAULT, id, log, snapshots, (DurableStateMachine)
+                        cell.commands().onDisk(state.get()))
+                : Survivor.open(GroupId.DEFAULT, id, log, snapshots)) {
+            survivor.beginNewCluster(host.endpoint.address());
+        } finally {
+            state.ifPresent(MapDbState::close);
+        }
+    }
+
+    /** The running nodes, in the order of their starts. */
+    List<RaftNode> nodes() {
+        return running.values().stream().map(Running::node).toList();
+    }
+
+    RaftNode node(Host host) {
+        return Objects.requireNonNull(running.get(host)).node();
+    }
+
+    /** How often a node has restored a snapshot. */
+    int installedSnapshots() {
+        return installedSnapshots.size();
+    }
+
+    boolean hasInstalledSnapshot(NodeId id) {
+        return installedSnapshots.contains(id);
+    }
+
+    void await(String what, BooleanSupplier condition) {
+        Eventually.holds(what, () -> {
+            requireNoFailure();
+            return condition.getAsBoolean();
+        });
+    }
+
+    /** Waits until all running nodes are voters that know a leader. */
+    void awaitVoters() {
+        await(
+                "all nodes to vote and know a leader",
+                () -> nodes().stream()
+                        .allMatch(node -> node.health().isReady()
+                                && nodes().stream()
+                                        .allMatch(other ->
+                                                node.status().configuration().isVoter(other.id()))));
+    }
+
+    /** Waits for an answer. A {@link RaftException} is thrown as it is. */
+    <T> T get(CompletableFuture<T> answer) {
+        CompletableFuture.anyOf(answer, failed)
+                .exceptionally(failure -> false)
+                .completeOnTimeout(false, ANSWER_LIMIT_SECONDS, TimeUnit.SECONDS)
+                .join();
+        requireNoFailure();
+        assertThat(answer).as("an answer within %d s", ANSWER_LIMIT_SECONDS).isDone();
+        try {
+            return answer.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RaftException cause ? cause : e;
+        }
+    }
+
+    /**
+     * Sends a request that may be repeated, and repeats it after the failures that a change of the leader causes: on a
+     * busy machine, the short timeouts depose leaders at any time.
+     */
+    <T> T ask(Supplier<CompletableFuture<T>> request) {
+        return Eventually.returns("a leader that answers", () -> {
+            try {
+                return Optional.of(get(request.get()));
+            } catch (NotLeaderException | ProposalLostException | OutcomeUnknownException | ReadTimeoutException e) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    void requireNoFailure() {
+        try {
+            failed.getNow(null);
+        } catch (CompletionException e) {
+            throw new AssertionError(e.getCause().getMessage(), e.getCause());
+        }
+    }
+
+    @Override
+    public void close() {
+        stopAll();
+    }
+
+    /** One line for each running node. */
+    @Override
+    public String toString() {
+        return nodes().stream()
+                .map(node -> node.status() + " " + node.health().reason())
+                .collect(Collectors.joining("\n"));
+    }
+}
