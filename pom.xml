@@ -334,9 +334,11 @@
         <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
+          <useModulePath>false</useModulePath> <!-- for tests, which use internal packages -->
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing</arg>
+            <!-- The last two are about exported packages, and apply to Dagger's factories and released classes. -->
+            <arg>-Xlint:all,-processing,-exports,-missing-explicit-ctor</arg>
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
@@ -367,6 +369,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <useModulePath>false</useModulePath>
           <excludes>
             <exclude>**/*$*</exclude>
             <exclude>**/*IT.java</exclude> <!-- Surefire would take those whose names begin with "Test" -->
@@ -384,6 +387,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
+          <useModulePath>false</useModulePath>
           <excludedGroups>${test.excluded}</excludedGroups>
           <properties>
             <configurationParameters>${test.limits}</configurationParameters>
@@ -402,13 +406,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.1</version>
-        <configuration>
-          <archive>
-            <manifestEntries>
-              <Automatic-Module-Name>${raftkit.module}</Automatic-Module-Name>
-            </manifestEntries>
-          </archive>
-        </configuration>
       </plugin>
       <plugin> <!-- for the IDEs of those who install RaftKit from a checkout -->
         <groupId>org.apache.maven.plugins</groupId>

@@ -12,10 +12,6 @@
   <name>RaftKit: raft-bench</name>
   <description>Benchmarks of RaftKit's parts and of whole clusters, with JMH and programs of its own.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.bench</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

@@ -12,10 +12,6 @@
   <name>RaftKit: raft-client</name>
   <description>Access to a cluster from processes that host no node.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.client</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

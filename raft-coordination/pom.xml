@@ -12,10 +12,6 @@
   <name>RaftKit: raft-coordination</name>
   <description>Locks with fencing tokens, leadership, semaphores, counters and maps for the processes of an application.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.coordination</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

@@ -12,10 +12,6 @@
   <name>RaftKit: raft-core</name>
   <description>The Raft algorithm, its runtime, its ports, the codec, and ports that live in memory.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.core</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.google.dagger</groupId>

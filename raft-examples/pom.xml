@@ -12,10 +12,6 @@
   <name>RaftKit: raft-examples</name>
   <description>A replicated key-value store: one-process demo, server, and smaller examples.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.examples</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

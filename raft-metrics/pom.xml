@@ -12,10 +12,6 @@
   <name>RaftKit: raft-metrics</name>
   <description>Metrics for Micrometer, and events for the JDK Flight Recorder.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.metrics</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

@@ -12,10 +12,6 @@
   <name>RaftKit: raft-snapshot</name>
   <description>Snapshots as checksummed files, when to take them, and log compaction.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.snapshot</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

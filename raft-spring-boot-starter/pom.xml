@@ -12,10 +12,6 @@
   <name>RaftKit: raft-spring-boot-starter</name>
   <description>Locks and leadership for the instances of a Spring Boot application, set up by application.yaml.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.coordination.spring</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>
@@ -92,6 +88,17 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <classpathDependencyExcludes>org.springframework.boot:spring-boot-actuator</classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+      <plugin> <!-- no descriptor: Spring's modules are automatic, and differ between Spring Boot 3 and 4 -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Automatic-Module-Name>io.raftkit.coordination.spring</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
         </configuration>
       </plugin>
     </plugins>

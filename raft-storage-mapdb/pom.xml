@@ -13,7 +13,6 @@
   <description>The durable log on MapDB volumes, and crash-safe MapDB collections for state machines.</description>
 
   <properties>
-    <raftkit.module>io.raftkit.storage.mapdb</raftkit.module>
     <raftkit.kills>30</raftkit.kills>
   </properties>
 

@@ -13,7 +13,6 @@
   <description>Tests that span modules: architecture, manual, seeds, planted bugs, servers as processes. Not published.</description>
 
   <properties>
-    <raftkit.module>io.raftkit.system</raftkit.module>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <raftkit.seeds>200</raftkit.seeds>

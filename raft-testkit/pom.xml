@@ -12,10 +12,6 @@
   <name>RaftKit: raft-testkit</name>
   <description>A cluster in virtual time, and conformance suites for adapters.</description>
 
-  <properties>
-    <raftkit.module>io.raftkit.testkit</raftkit.module>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>

@@ -13,7 +13,6 @@
   <description>Messages over TCP with Netty.</description>
 
   <properties>
-    <raftkit.module>io.raftkit.transport.netty</raftkit.module>
     <test.parallel/> <!-- LeakRecorder sees the buffers of all tests in its JVM -->
   </properties>
 

@@ -14,7 +14,6 @@
   <description>Other Raft libraries to measure with raft-bench. Built only with the profile "peers".</description>
 
   <properties>
-    <raftkit.module>io.raftkit.bench.peers</raftkit.module>
     <aeron.version>1.51.0</aeron.version>
     <curator.version>5.9.0</curator.version>
     <jraft.version>1.4.1</jraft.version>

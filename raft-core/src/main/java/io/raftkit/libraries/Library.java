@@ -107,6 +107,16 @@ public enum Library {
         return Stream.of(text.replace('/', '.').split("[^\\w.]+", -1)).anyMatch(name -> name.startsWith(packagePrefix));
     }
 
+    /**
+     * The end of a message about a missing library: the flag for these optional modules, which the JVM does not load
+     * by itself. Empty on the class path.
+     */
+    public static String flagFor(String modules) {
+        return Library.class.getModule().isNamed()
+                ? ". On the module path, start Java with --add-modules " + modules + ", or require that in your module"
+                : "";
+    }
+
     /** The versions that were found, and those that are needed. */
     public String versions() {
         return "found " + jars.stream().map(Jar::describe).collect(Collectors.joining(", ")) + "; RaftKit needs "

@@ -1,6 +1,7 @@
 package io.raftkit.typed;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkit.libraries.Library;
 import io.raftkit.model.Bytes;
 import io.raftkit.typed.json.Jackson2Mapper;
 import io.raftkit.typed.json.Jackson3Mapper;
@@ -64,7 +65,8 @@ public final class JsonCodec<T> implements Codec<T> {
             return new JsonCodec<>(MappedCodec.standard(type, Jackson3Mapper.standard(type)));
         }
         throw new IllegalStateException("JsonCodec needs Jackson: add the dependency"
-                + " com.fasterxml.jackson.core:jackson-databind or tools.jackson.core:jackson-databind");
+                + " com.fasterxml.jackson.core:jackson-databind or tools.jackson.core:jackson-databind"
+                + Library.flagFor("com.fasterxml.jackson.databind (or tools.jackson.databind)"));
     }
 
     private static boolean isPresent(String className) {

@@ -32,7 +32,8 @@ enum ChunkCodec {
             } catch (LinkageError e) {
                 throw new IllegalStateException(
                         "the zstd library is missing or does not work here: add com.github.luben:zstd-jni to the"
-                                + " application's dependencies; " + Library.ZSTD.versions(),
+                                + " application's dependencies; " + Library.ZSTD.versions()
+                                + Library.flagFor("com.github.luben.zstd_jni"),
                         e);
             }
         }

@@ -5,6 +5,7 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
 import io.raftkit.runtime.node.NodeScope;
+import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -12,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import javax.inject.Inject;
 
 /**
  * The latest events that the state machine has published, and the clients that wait for the next ones. The same entries

@@ -105,7 +105,8 @@ public final class MapDbState implements AutoCloseable {
             pages.close();
             throw new IllegalStateException(
                     "a state on disk needs raft-storage-mapdb as a direct dependency, without exclusions: "
-                            + Library.explain(e).orElse(e.toString()),
+                            + Library.explain(e).orElse(e.toString())
+                            + Library.flagFor("kotlin.stdlib,com.google.common"),
                     e);
         }
     }

@@ -154,6 +154,8 @@ class ArchitectureTest {
             "raft-examples",
             Set.of("testkit.simulation.page.PageParts"));
 
+    private static final Pattern EXPORT = Pattern.compile("exports ([\\w.]+);");
+
     private static final Pattern FIRST_PARAGRAPH = Pattern.compile("(?s)/\\*\\*.*?(?:\\n \\*\\n|<p|\\*/)");
 
     private static final Pattern BANNED_NAME = Pattern.compile(
@@ -309,6 +311,22 @@ class ArchitectureTest {
                 .as("In package-info.java, begin the description of an internal package with \"Internal: \", and that"
                         + " of a package in API_PACKAGES without it. Packages to correct")
                 .isEmpty();
+    }
+
+    /** The starter is an automatic module. Why {@code session} is exported is in the descriptor of raft-core. */
+    @Test
+    void modulesExportOnlyTheApi() throws IOException {
+        Set<String> exported = new TreeSet<>();
+        for (String module : MODULES) {
+            Path descriptor = PROJECT.resolve(module).resolve("src/main/java/module-info.java");
+            if (Files.exists(descriptor)) {
+                EXPORT.matcher(Files.readString(descriptor)).results().forEach(found -> exported.add(found.group(1)));
+            }
+        }
+        Set<String> expected = new TreeSet<>(API_PACKAGES);
+        API_TYPES.forEach(type -> expected.add(type.substring(0, type.lastIndexOf('.'))));
+        expected.add("io.raftkit.session");
+        assertThat(exported).isEqualTo(expected);
     }
 
     @Test

@@ -39,7 +39,7 @@ class TidyTest {
     void everyMainPackageHasADescription() throws IOException {
         Set<Path> packages = new TreeSet<>();
         for (Path file : files(root())) {
-            if (file.toString().replace('\\', '/').matches(".*/src/main/java/.*\\.java")) {
+            if (file.toString().replace('\\', '/').matches(".*/src/main/java/.+/.*\\.java")) {
                 packages.add(file.resolveSibling("package-info.java"));
             }
         }

@@ -1,0 +1,12 @@
+/** Clients in processes without a node, and the port that serves them. */
+module io.raftkit.client {
+    requires transitive io.raftkit.transport.netty;
+    requires io.netty.buffer;
+    requires io.netty.codec;
+    requires io.netty.common;
+    requires io.netty.resolver;
+    requires io.netty.transport;
+    requires org.slf4j;
+
+    exports io.raftkit.client;
+}

@@ -1,0 +1,35 @@
+/** The Raft algorithm, the node that runs it, its ports, and adapters that live in memory. */
+@SuppressWarnings({"module", "requires-automatic", "requires-transitive-automatic"})
+module io.raftkit.core {
+    requires transitive dagger;
+    requires transitive jakarta.inject;
+    requires transitive org.jspecify;
+    requires com.google.protobuf;
+    requires org.slf4j;
+    requires static com.fasterxml.jackson.databind;
+    requires static tools.jackson.databind;
+
+    exports io.raftkit;
+    exports io.raftkit.codec;
+    exports io.raftkit.error;
+    exports io.raftkit.memory;
+    exports io.raftkit.model;
+    exports io.raftkit.recovery;
+    exports io.raftkit.spi;
+    exports io.raftkit.typed;
+
+    // Only Message and ThreadEventLoops are API.
+    exports io.raftkit.consensus;
+    exports io.raftkit.runtime;
+
+    // Not API. Build tools put raft-testkit on the class path, which no qualified export reaches.
+    exports io.raftkit.session;
+    exports io.raftkit.codec.v1 to
+            com.google.protobuf;
+    exports io.raftkit.machines to
+            io.raftkit.client;
+    exports io.raftkit.libraries to
+            io.raftkit.snapshot,
+            io.raftkit.storage.mapdb,
+            io.raftkit.transport.netty;
+}

@@ -1,0 +1,10 @@
+/** The durable log, and collections for a state on disk. */
+@SuppressWarnings({"requires-automatic", "requires-transitive-automatic"})
+module io.raftkit.storage.mapdb {
+    requires transitive io.raftkit.core;
+    requires transitive mapdb;
+    requires org.slf4j;
+    requires static kotlin.stdlib; // only for a state on disk
+
+    exports io.raftkit.storage.mapdb;
+}
