@@ -87,9 +87,9 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      *
      * <p>The future fails with a {@link RaftException}, whose {@link RaftException#retry} says whether it is safe to
      * propose the command again. After {@code NotLeaderException}, {@code OverloadedException}, {@code
-     * DiskFullException} and {@code InvalidRequestException}, it was not appended; after {@code ProposalLostException}, it can never be committed; after
-     * {@code OutcomeUnknownException}, it may or may not be committed; after {@code ResultTooLongException}, it was
-     * applied.
+     * DiskFullException} and {@code InvalidRequestException}, it was not appended; after {@code ProposalLostException},
+     * it can never be committed; after {@code OutcomeUnknownException}, it may or may not be committed; after {@code
+     * ResultTooLongException}, it was applied.
      *
      * @throws IllegalArgumentException if the command is longer than {@code maxCommandBytes}, or than the transport can
      *     carry

@@ -3,7 +3,6 @@ package io.raftkit.consensus;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Proposal;
-import java.nio.ByteBuffer;
 
 /**
  * Records in the log that a command was checked, and by which version of the application (ADR 0030). From {@link
@@ -38,10 +37,16 @@ public final class CommandStamp {
         }
         byte[] stamped = new byte[command.length() + BYTES];
         command.copyTo(stamped, 0);
-        ByteBuffer.wrap(stamped, command.length(), BYTES)
-                .putInt(proposal.checkedBy())
-                .putLong(MARK);
+        put(proposal.checkedBy(), Integer.BYTES, stamped, command.length());
+        put(MARK, Long.BYTES, stamped, command.length() + Integer.BYTES);
         return Bytes.wrap(stamped);
+    }
+
+    /** Writes the last {@code length} bytes of a number, big-endian. */
+    private static void put(long value, int length, byte[] target, int at) {
+        for (int i = 0; i < length; i++) {
+            target[at + i] = (byte) (value >>> (Byte.SIZE * (length - 1 - i)));
+        }
     }
 
     /** The {@link Proposal#checkedBy} of a command from the log, at the levels of its entry. */

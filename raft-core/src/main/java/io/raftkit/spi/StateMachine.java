@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  * The application: applies the commands in the log, and answers queries.
  *
  * <p>It must be deterministic: the same commands in the same order give the same state and results on every server. All
- * methods except {@link #check} and {@link Capture#writeTo} are called on the node's apply loop, one at a time. An exception from {@link
- * #apply} stops the node; return errors of the application as results.
+ * methods except {@link #check} and {@link Capture#writeTo} are called on the node's apply loop, one at a time. An
+ * exception from {@link #apply} stops the node; return errors of the application as results.
  *
  * <p>Each node needs a new, empty object, also when it starts again: the node restores the latest snapshot, and applies
  * all later commands once more.
@@ -81,8 +81,8 @@ public interface StateMachine {
     }
 
     /**
-     * Whether a command has passed {@link #check}. All nodes agree on whether it has, but each compares the version with
-     * its own. So use this only to choose how to read a command, never for its effect.
+     * Whether a command has passed {@link #check}. All nodes agree on whether it has, but each compares the version
+     * with its own. So use this only to choose how to read a command, never for its effect.
      */
     enum Checked {
         /** It was not checked, or was appended below feature level 2. It may be any bytes. */
