@@ -24,6 +24,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ConsumersIT {
     private static final String[] NODE = {"raft-storage-mapdb", "raft-snapshot", "raft-transport-netty"};
     private static final String LOGGER = "org.slf4j:slf4j-simple:2.0.20";
+    private static final String JACKSON_2 = "com.fasterxml.jackson.core:jackson-databind:";
+    private static final String JACKSON_3 = "tools.jackson.core:jackson-databind:";
 
     /** Brings Netty 4.1, while RaftKit declares 4.2. */
     private static final String OLD_GRPC = "1.76.0";
@@ -35,15 +37,18 @@ class ConsumersIT {
                     "com.google.dagger:dagger:2.50",
                     "com.google.guava:guava:31.0.1-jre",
                     "org.jetbrains.kotlin:kotlin-stdlib:1.9.0",
-                    "io.micrometer:micrometer-bom:1.12.13");
+                    "io.micrometer:micrometer-bom:1.12.13")
+            .dependingOn(JACKSON_2 + "2.17.0");
     private static final Project NEWEST = allModules("newest", "2.0.20", "1.5.7-14")
             .managing(
                     "io.netty:netty-bom:4.2.21.Final",
                     "org.jetbrains.kotlin:kotlin-stdlib:2.4.21",
-                    "io.micrometer:micrometer-bom:1.18.0");
+                    "io.micrometer:micrometer-bom:1.18.0")
+            .dependingOn(JACKSON_3 + "3.2.4");
     private static final Project COORDINATION = node("coordination", "raft-coordination")
             .managing("com.google.protobuf:protobuf-java:4.27.5", "io.netty:netty-bom:4.2.0.Final")
-            .alsoRunning("StateWithoutLibraries");
+            .dependingOn(JACKSON_3 + "3.0.0")
+            .alsoRunning("StateWithoutLibraries", "TypedCommand");
     private static final Project UNLOADED = node("unloaded", NODE).dependingOn("raft-client");
     private static final Project WRONG_PROTOBUF =
             node("wrong-protobuf", NODE).managing("com.google.protobuf:protobuf-java:4.26.1");
@@ -71,7 +76,11 @@ class ConsumersIT {
                 grpc(OLD_GRPC, "first").dependingOn(grpcModules(OLD_GRPC)).dependingOn(NODE),
                 grpc(OLD_GRPC, "last").dependingOn(NODE).dependingOn(grpcModules(OLD_GRPC)),
                 grpc(OLD_GRPC, "nearer").dependingOn(grpcModules(OLD_GRPC)).dependingOn("raft-coordination"),
-                grpc("1.85.1", "first").dependingOn(grpcModules("1.85.1")).dependingOn(NODE),
+                grpc("1.85.1", "first")
+                        .dependingOn(grpcModules("1.85.1"))
+                        .dependingOn(NODE)
+                        .dependingOn(JACKSON_2 + "2.22.4")
+                        .alsoRunning("TypedCommand"),
                 OLDEST,
                 NEWEST,
                 COORDINATION);
@@ -87,7 +96,7 @@ class ConsumersIT {
                 .dependingOn(NODE)
                 .dependingOn("raft-client", "raft-metrics")
                 .dependingOn("org.slf4j:slf4j-simple:" + slf4j, "com.github.luben:zstd-jni:" + zstd)
-                .alsoRunning("ClientOfOneNode", "StateOnDisk");
+                .alsoRunning("ClientOfOneNode", "StateOnDisk", "TypedCommand");
     }
 
     private static Project boot(String version) {
@@ -97,7 +106,7 @@ class ConsumersIT {
                         "org.springframework.boot:spring-boot-starter-actuator",
                         "org.springframework.boot:spring-boot-starter-json",
                         "raft-spring-boot-starter")
-                .alsoRunning("BootApplication");
+                .alsoRunning("BootApplication", "TypedCommand", "MapperOfBoot" + version.charAt(0));
     }
 
     private static Project grpc(String version, String position) {
