@@ -6,6 +6,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.store.NonResumablePartial;
+import io.raftkit.store.VerifiedState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -47,6 +48,15 @@ public interface SnapshotStore extends AutoCloseable {
      * @throws IOException if the snapshot was deleted or is damaged; also from the stream
      */
     InputStream open(Snapshot snapshot) throws IOException;
+
+    /**
+     * Makes a stream for {@link #open(Snapshot)} from the stored state: it returns the first {@code
+     * snapshot.sizeBytes()} bytes of {@code stored}, and throws an {@link IOException} instead of the last one if their
+     * checksum is wrong or some are missing. Closing it closes {@code stored}.
+     */
+    static InputStream verified(Snapshot snapshot, InputStream stored) {
+        return new VerifiedState(snapshot, stored);
+    }
 
     /**
      * Reads the state from {@code offset} on. By default, this reads and skips the bytes before.
