@@ -2,25 +2,59 @@ package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Commands as a node applies them, and queries, all drawn from one seed.
  *
  * @param seed the seed, for failure messages
- * @param entries their indexes increase, with gaps for other kinds of entries; terms and timestamps never decrease
+ * @param entries their indexes increase, with gaps for other kinds of entries; terms and timestamps never decrease.
+ *     Most commands belong to one of a few sessions, which end from time to time
  * @param queries the queries that make the state visible
  */
 record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
     private static final long THE_YEAR_2001 = 1_000_000_000_000L;
+    private static final int SESSIONS = 3;
 
-    /** A command with its index, term and timestamp. */
-    record Entry(ApplyContext context, Bytes command) {}
+    /**
+     * A command with its index, term and timestamp.
+     *
+     * @param ended the end of a session in an entry before the command; null if there is none
+     */
+    record Entry(@Nullable ApplyContext ended, ApplyContext context, Bytes command) {
+        /** Ends the session, if any, and applies the command. */
+        Bytes applyTo(StateMachine machine, Consumer<Bytes> publisher) {
+            if (ended != null) {
+                machine.sessionEnded(with(ended, publisher, ended.checked()), ended.session());
+            }
+            return machine.apply(with(context, publisher, context.checked()), command);
+        }
+
+        /** This entry as one whose command has passed {@link StateMachine#check}. */
+        Entry as(StateMachine.Checked checked) {
+            return new Entry(ended, with(context, context.publisher(), checked), command);
+        }
+
+        private static ApplyContext with(ApplyContext of, Consumer<Bytes> publisher, StateMachine.Checked checked) {
+            return new ApplyContext(
+                    of.index(),
+                    of.term(),
+                    of.timestamp(),
+                    of.session(),
+                    of.applicationVersion(),
+                    publisher,
+                    Levels.NEWEST,
+                    checked);
+        }
+    }
 
     /**
      * Draws commands and queries.
@@ -37,24 +71,41 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
         List<Entry> entries = new ArrayList<>();
         List<Bytes> asked = new ArrayList<>();
         ApplyContext last = new ApplyContext(1, 1, THE_YEAR_2001);
+        SplittableRandom clients = new SplittableRandom(~seed);
+        long[] sessions = new long[SESSIONS + 1]; // the first stays 0: no session
         for (int i = 0; i < length; i++) {
-            last = next(last, random, i < length / 3 ? 0 : applicationVersion);
-            entries.add(new Entry(last, commands.apply(random)));
+            int client = clients.nextInt(sessions.length);
+            ApplyContext ended = null;
+            if (sessions[client] != 0 && clients.nextInt(6) == 0) {
+                ended = following(last, sessions[client]);
+                last = ended;
+                sessions[client] = 0;
+            }
+            if (client > 0 && sessions[client] == 0) {
+                last = following(last, 0);
+                sessions[client] = last.index(); // the entry that opens it
+            }
+            last = next(last, random, sessions[client], i < length / 3 ? 0 : applicationVersion);
+            entries.add(new Entry(ended, last, commands.apply(random)));
             asked.add(queries.apply(random));
         }
         return new CommandLog(seed, entries, asked);
     }
 
-    private static ApplyContext next(ApplyContext last, RandomGenerator random, int applicationVersion) {
+    private static ApplyContext following(ApplyContext last, long session) {
+        return new ApplyContext(
+                last.index() + 1, last.term(), last.timestamp(), session, last.applicationVersion(), last.publisher());
+    }
+
+    private static ApplyContext next(ApplyContext last, RandomGenerator random, long session, int applicationVersion) {
         boolean elected = random.nextInt(16) == 0;
         return new ApplyContext(
                 last.index() + (elected ? 2 : 1),
                 last.term() + (elected ? 1 : 0),
                 last.timestamp() + random.nextInt(4) * (long) random.nextInt(1000),
-                last.session(),
+                session,
                 applicationVersion,
-                last.publisher(),
-                Levels.NEWEST);
+                last.publisher());
     }
 
     int length() {

@@ -5,9 +5,11 @@ import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.OptionalInt;
 
 /** Commits a durable state machine as a node does: now and then, before each capture, and after it was restored. */
 final class CommittingStateMachine implements StateMachine {
+    private static final Guarantee SIZE = new Guarantee("sizeBytes() is not negative");
     private static final int COMMANDS_PER_COMMIT = 15;
 
     private final DurableStateMachine machine;
@@ -27,7 +29,25 @@ final class CommittingStateMachine implements StateMachine {
         if (++commands % COMMANDS_PER_COMMIT == 0) {
             finish(commit());
         }
+        boolean unused = machine.isCommitDue(); // any answer is right, but a node stops if it throws
+        long size = machine.sizeBytes();
+        SIZE.check(size >= 0, "It is " + size);
         return result;
+    }
+
+    @Override
+    public OptionalInt check(Bytes command) {
+        return machine.check(command);
+    }
+
+    @Override
+    public Bytes comparedPart(Bytes command, Bytes result) {
+        return machine.comparedPart(command, result);
+    }
+
+    @Override
+    public void sessionEnded(ApplyContext context, long session) {
+        machine.sessionEnded(context, session);
     }
 
     @Override

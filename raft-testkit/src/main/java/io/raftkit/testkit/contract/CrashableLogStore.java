@@ -16,13 +16,15 @@ import java.util.stream.Stream;
 /** A log store under test in a {@link CrashFileSystem} of its own. */
 final class CrashableLogStore {
     private final LogStoreContract contract;
-    private final CrashFileSystem files = CrashFileSystem.create();
-    private final Path directory = files.directory("store");
+    private final CrashFileSystem files;
+    private final Path directory;
     private final LogStoreUnderTest log;
 
     /** Creates an empty directory for the store. */
     CrashableLogStore(LogStoreContract contract) {
         this.contract = contract;
+        this.files = contract.emptyDisk();
+        this.directory = files.directory("store");
         this.log = new LogStoreUnderTest(() -> contract.open(directory));
     }
 

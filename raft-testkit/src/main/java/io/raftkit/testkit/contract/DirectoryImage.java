@@ -18,7 +18,9 @@ record DirectoryImage(Map<String, byte[]> files) {
         Map<String, byte[]> files = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path file : paths.filter(Files::isRegularFile).toList()) {
-                files.put(directory.relativize(file).toString(), Files.readAllBytes(file));
+                // A lock file is empty. Windows refuses to read it, and POSIX releases the lock afterwards.
+                byte[] content = Files.size(file) == 0 ? new byte[0] : Files.readAllBytes(file);
+                files.put(directory.relativize(file).toString(), content);
             }
         }
         return new DirectoryImage(files);

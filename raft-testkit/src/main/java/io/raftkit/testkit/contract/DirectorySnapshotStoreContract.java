@@ -2,8 +2,11 @@ package io.raftkit.testkit.contract;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.raftkit.error.StorageException;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,13 +35,21 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
                     + "the received one, and receiving can continue");
     private static final Guarantee CLEANS_UP =
             new Guarantee("the next snapshot deletes the files that an interrupted one left behind");
+    private static final Guarantee LOCKED =
+            new Guarantee("claim() locks the directory, and throws a StorageException if it is locked");
+    private static final Guarantee DURABLE = new Guarantee("a store that keeps files says that it is durable");
+    private static final Guarantee RELEASES = new Guarantee("close() releases all resources");
+    private static final Guarantee FAILING =
+            new Guarantee("if commit() returns, the snapshot is durable, even if a sync fails or the disk is full");
 
     private static final int SEEDS = 4;
 
     @TempDir
     private Path temporary;
 
-    /** Opens the store in {@code directory}, which may not exist yet. */
+    private @Nullable Path imitated;
+
+    /** Creates a store in {@code directory}, which may not exist yet; the test calls its {@code claim}. */
     protected abstract SnapshotStore open(Path directory) throws IOException;
 
     /**
@@ -55,15 +67,79 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         return true;
     }
 
+    /**
+     * Whether the tests use {@link CrashFileSystem#likeWindows}; false unless overridden. To test both, override this
+     * in a subclass of your test.
+     */
+    protected boolean imitatesWindows() {
+        return false;
+    }
+
+    final CrashFileSystem emptyDisk() {
+        return imitatesWindows() ? CrashFileSystem.likeWindows() : CrashFileSystem.create();
+    }
+
+    private Path place(String name) {
+        if (imitated == null && imitatesWindows()) {
+            imitated = emptyDisk().directory("node");
+        }
+        return (imitated == null ? temporary : imitated).resolve(name);
+    }
+
     @Override
     protected final SnapshotStore open() throws IOException {
-        return open(temporary.resolve("snapshots"));
+        return open(place("snapshots"));
+    }
+
+    @Test
+    void aStoreThatKeepsFilesSaysThatItIsDurable() {
+        DURABLE.check(opened.isDurable(), "isDurable() is false, so a node never compacts a durable log");
+    }
+
+    @Test
+    void aDirectoryIsClaimedByOneStoreAtATime() {
+        for (int attempt = 1; attempt <= 2; attempt++) { // closing the refused store must not release the lock
+            Optional<SnapshotStore> second = claimedBy(LOCKED, GroupId.DEFAULT, SELF);
+            second.ifPresent(SnapshotStore::close);
+            LOCKED.check(second.isEmpty(), "The same node has claimed it once more, at attempt " + attempt);
+        }
+    }
+
+    @Test
+    void aClosedStoreHasNoOpenFiles() throws IOException {
+        assumeAnyFileSystem();
+        CrashFileSystem files = emptyDisk();
+        try (SnapshotStore store = claimed(open(files.directory("snapshots")))) {
+            ExpectedSnapshot.take(store, 10, 100).checkReadable(READS_BACK, store);
+            ExpectedSnapshot sent = ExpectedSnapshot.expected(30, 100);
+            sent.state().writeTo(store.begin(ExpectedSnapshot.metadata(20)).output());
+            store.receive(sent.snapshot()).append(sent.state());
+        }
+        RELEASES.check(files.openFiles() == 0, "Files that are still open: " + files.openFiles());
+    }
+
+    @Test
+    void aCommitThatReturnsIsDurableAlsoOnAFailingDisk() {
+        assumeAnyFileSystem();
+        long syncs = 0;
+        while (new SnapshotPowerFailure.WhileTaking(FAILING, this).afterFailedSync(syncs)) {
+            syncs++;
+        }
+        for (long bytes = 0; bytes < 6000; bytes += 100) {
+            new SnapshotPowerFailure.WhileTaking(FAILING, this).afterFullDisk(bytes);
+        }
+    }
+
+    private void assumeAnyFileSystem() {
+        assumeTrue(
+                worksOnAnyFileSystem(),
+                "the store does not work on the file system in memory, which simulates power failures");
     }
 
     @Test
     public final void aProcessThatEndsAtAnyMomentLeavesWhatWasThereOrTheNewSnapshotAsWell() throws IOException {
-        Path directory = temporary.resolve("alive");
-        try (SnapshotStore store = open(directory)) {
+        Path directory = place("alive");
+        try (SnapshotStore store = claimed(open(directory))) {
             ExpectedSnapshot before = ExpectedSnapshot.take(store, 10, 1000);
             SnapshotStore.Writer writer = store.begin(ExpectedSnapshot.metadata(20));
             checkAfterCrash(before, directory, "being written, with no state yet");
@@ -81,9 +157,9 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
     }
 
     private void checkAfterCrash(ExpectedSnapshot expected, Path directory, String moment) throws IOException {
-        Path left = temporary.resolve("left");
+        Path left = place("left");
         DirectoryImage.of(directory).writeTo(left);
-        try (SnapshotStore store = open(left)) {
+        try (SnapshotStore store = claimed(open(left))) {
             Optional<Snapshot> latest = store.latest();
             CRASH.check(
                     latest.equals(Optional.of(expected.snapshot())),
@@ -97,12 +173,10 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
 
     @Test
     public final void whereverThePowerFailsTheLastCommittedSnapshotIsLeftOrTheNext() {
-        assumeTrue(
-                worksOnAnyFileSystem(),
-                "the store does not work on the file system in memory, which simulates power failures");
+        assumeAnyFileSystem();
         for (long seed = 0; seed < SEEDS; seed++) {
             long changes = 0;
-            while (new SnapshotPowerFailure.WhileTaking(POWER, this::open).after(changes, seed)) {
+            while (new SnapshotPowerFailure.WhileTaking(POWER, this).after(changes, seed)) {
                 changes++;
             }
             POWER.check(changes > 0, "The store has not written to the directory it was given");
@@ -111,12 +185,10 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
 
     @Test
     public final void whereverThePowerFailsWhatIsReceivedIsTheOldOrTheNewSnapshotAndGoesOn() {
-        assumeTrue(
-                worksOnAnyFileSystem(),
-                "the store does not work on the file system in memory, which simulates power failures");
+        assumeAnyFileSystem();
         for (long seed = 0; seed < SEEDS; seed++) {
             long changes = 0;
-            while (new SnapshotPowerFailure.WhileReceiving(RECEIVING, this::open).after(changes, seed)) {
+            while (new SnapshotPowerFailure.WhileReceiving(RECEIVING, this).after(changes, seed)) {
                 changes++;
             }
             RECEIVING.check(changes > 0, "The store has not written to the directory it was given");
@@ -125,9 +197,9 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
 
     @Test
     public final void damageToWhatWasReceivedIsNoticedBeforeItIsCommitted() throws IOException {
-        Path directory = temporary.resolve("whole");
+        Path directory = place("whole");
         ExpectedSnapshot sent = ExpectedSnapshot.expected(20, 150_000);
-        try (SnapshotStore store = open(directory);
+        try (SnapshotStore store = claimed(open(directory));
                 SnapshotStore.Partial partial = store.receive(sent.snapshot())) {
             partial.append(sent.state().slice(0, 140_000));
         }
@@ -137,7 +209,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
                     Offsets.in(file.getValue().length, Math.min(places(), 200)).toArray()) {
                 byte[] damaged = file.getValue().clone();
                 damaged[at] ^= (byte) (1 << at % 8);
-                Path victim = temporary.resolve("damaged");
+                Path victim = place("damaged");
                 whole.with(file.getKey(), damaged).writeTo(victim);
                 Guarantee guarantee = new Guarantee(DAMAGE.text() + " (in byte " + at + " of " + file.getKey() + ")");
                 checkReceivable(guarantee, victim, sent);
@@ -148,6 +220,9 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
     /** Receives the snapshot; the store may reject the damaged file once, and must then start over. */
     private void checkReceivable(Guarantee guarantee, Path directory, ExpectedSnapshot sent) throws IOException {
         try (SnapshotStore store = open(directory)) {
+            if (isRefused(store)) {
+                return;
+            }
             for (int attempt = 1; store.latest().isEmpty(); attempt++) {
                 try (SnapshotStore.Partial partial = store.receive(sent.snapshot())) {
                     append(partial, sent.state(), 70_000);
@@ -163,9 +238,9 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
 
     @Test
     public final void whatAnAttemptLeftBehindGoesWithTheNext() throws IOException {
-        Path directory = temporary.resolve("alive");
-        Path left = temporary.resolve("left");
-        try (SnapshotStore store = open(directory)) {
+        Path directory = place("alive");
+        Path left = place("left");
+        try (SnapshotStore store = claimed(open(directory))) {
             ExpectedSnapshot.take(store, 10, 1000);
             SnapshotStore.Writer writer = store.begin(ExpectedSnapshot.metadata(20));
             ExpectedSnapshot.state(70_000, 1).writeTo(writer.output());
@@ -173,7 +248,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
             writer.close();
             ExpectedSnapshot.take(store, 30, 100);
         }
-        try (SnapshotStore store = open(left)) {
+        try (SnapshotStore store = claimed(open(left))) {
             ExpectedSnapshot.take(store, 30, 100);
         }
         int usual = DirectoryImage.of(directory).files().size();
@@ -212,9 +287,9 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
 
     /** Takes two snapshots, then damages each file at each offset, one at a time. */
     private void damage(String what, Corruption corruption) throws IOException {
-        Path directory = temporary.resolve("whole");
+        Path directory = place("whole");
         List<ExpectedSnapshot> taken = new ArrayList<>();
-        try (SnapshotStore store = open(directory)) {
+        try (SnapshotStore store = claimed(open(directory))) {
             taken.add(ExpectedSnapshot.take(store, 10, 20));
             taken.add(ExpectedSnapshot.take(store, 20, 30));
         }
@@ -224,7 +299,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
             for (int at : Offsets.in(content.length, places()).toArray()) {
                 byte[] damaged = corruption.apply(content.clone(), at);
                 if (!Arrays.equals(damaged, content)) {
-                    Path victim = temporary.resolve("damaged");
+                    Path victim = place("damaged");
                     whole.with(file.getKey(), damaged).writeTo(victim);
                     checkDamageDetected(file.getKey() + ": " + what + " " + at, victim, taken);
                 }
@@ -232,14 +307,28 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         }
     }
 
+    /** Claims a damaged store, which may refuse: the damage may be in the name of its owner. */
+    private static boolean isRefused(SnapshotStore store) {
+        try {
+            store.claim(GroupId.DEFAULT, SELF);
+            return false;
+        } catch (IOException | StorageException refused) {
+            return true;
+        }
+    }
+
     /** The store must return correct data or throw an IOException. */
     private void checkDamageDetected(String damage, Path directory, List<ExpectedSnapshot> taken) {
         Guarantee guarantee = new Guarantee(DAMAGE.text() + " (" + damage + ")");
         try (SnapshotStore store = open(directory)) {
+            if (isRefused(store)) {
+                return;
+            }
             Optional<Snapshot> latest = store.latest();
             boolean isTrue = taken.stream().anyMatch(each -> latest.equals(Optional.of(each.snapshot())));
             guarantee.check(latest.isEmpty() || isTrue, "latest() returns a snapshot that was never taken: " + latest);
             for (ExpectedSnapshot each : taken) {
+                each.checkRestReadableOrRefused(guarantee, store, 1);
                 checkReadableOrRefused(guarantee, store, each);
             }
         } catch (IOException refused) {

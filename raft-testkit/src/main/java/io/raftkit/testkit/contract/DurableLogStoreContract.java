@@ -207,6 +207,9 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
                 .as("after a sync failed, every later write fails: the operating system may have dropped the data, "
                         + "so a retry cannot make it durable. It may wait if the sync was that of a new file")
                 .noneMatch(CrashableLogStore::isDurable);
+        assertThat(disk.log().failed())
+                .as("after a sync failed, writes fail with a StorageException")
+                .allSatisfy(stage -> assertThatThrownBy(stage::join).hasCauseInstanceOf(StorageException.class));
         disk.log().loop().passTime();
         disk.crash(CrashFileSystem::crashKeepingNothing);
         disk.reopen(when);
@@ -424,6 +427,35 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
             }
         }
         disk.log().close();
+    }
+
+    @Test
+    void writeAndResetDoNotWaitForTheDisk() {
+        new LogDiskChecks(this).writesDoNotWaitForTheDisk();
+    }
+
+    @Test
+    void queuedWritesSurviveAPowerFailureAfterClose() {
+        new LogDiskChecks(this).closingSyncs();
+    }
+
+    @Test
+    void aClosedStoreHasNoOpenFiles() {
+        new LogDiskChecks(this).closingReleasesAllFiles();
+    }
+
+    @Test
+    void aDamagedLogThatIsRefusedStaysAsItIs() {
+        new LogDiskChecks(this).aDamagedLogStaysAsItIs();
+    }
+
+    @Test
+    void aStoreThatKeepsFilesSaysThatItIsDurable() {
+        try (LogStore store = newStore().log().store()) {
+            assertThat(store.isDurable())
+                    .as("isDurable(): if it is false, a node compacts the log behind snapshots in memory")
+                    .isTrue();
+        }
     }
 
     @Test

@@ -52,6 +52,18 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         return false;
     }
 
+    /**
+     * Whether the tests use {@link CrashFileSystem#likeWindows}; false unless overridden. To test both, override this
+     * in a subclass of your test.
+     */
+    protected boolean imitatesWindows() {
+        return false;
+    }
+
+    final CrashFileSystem emptyDisk() {
+        return imitatesWindows() ? CrashFileSystem.likeWindows() : CrashFileSystem.create();
+    }
+
     /** A new state in a directory of its own, which is committed before each capture, as by a node. */
     @Override
     protected final StateMachine create() {
@@ -66,7 +78,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
 
     private Path newDirectory() throws IOException {
         if (!usesRealFiles()) {
-            return CrashFileSystem.create().directory("state");
+            return emptyDisk().directory("state");
         }
         Path directory = Files.createTempDirectory("raftkit-state");
         directories.add(directory);
@@ -122,11 +134,11 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
     }
 
     private void crashEverywhere(Consumer<StateOnDisk> work) {
-        CrashFileSystem whole = CrashFileSystem.create();
-        state(whole.directory("state")).run(work);
+        CrashFileSystem whole = emptyDisk();
+        state(whole.directory("state")).runWithoutFaults(work);
         for (long cut = 0; cut <= whole.changes(); cut++) {
             for (int variant = -2; variant < TORN; variant++) {
-                CrashFileSystem files = CrashFileSystem.create();
+                CrashFileSystem files = emptyDisk();
                 StateOnDisk state = state(files.directory("state"));
                 files.powerOffAfter(cut);
                 state.run(work);
@@ -148,11 +160,11 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
     @Test
     public final void aCrashWhileAStateOpensAfterAKillLeavesACommit() {
         Assumptions.assumeFalse(usesRealFiles());
-        CrashFileSystem whole = CrashFileSystem.create();
-        state(whole.directory("state")).run(state -> state.play(log(1), new SplittableRandom(1)));
+        CrashFileSystem whole = emptyDisk();
+        state(whole.directory("state")).runWithoutFaults(state -> state.play(log(1), new SplittableRandom(1)));
         for (long cut = 0; cut <= whole.changes(); cut++) {
             SplittableRandom random = new SplittableRandom(cut);
-            CrashFileSystem files = CrashFileSystem.create();
+            CrashFileSystem files = emptyDisk();
             StateOnDisk state = state(files.directory("state"));
             files.powerOffAfter(cut);
             state.run(running -> running.play(log(1), new SplittableRandom(1)));
@@ -169,7 +181,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         Assumptions.assumeFalse(usesRealFiles());
         for (int seed = 0; seed < HISTORIES; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            CrashFileSystem files = CrashFileSystem.create();
+            CrashFileSystem files = emptyDisk();
             StateOnDisk state = state(files.directory("state"));
             CommandLog log = log(seed, StateOnDisk.MAX_COMMANDS * CRASHES);
             for (int crash = 0; crash < CRASHES; crash++) {
@@ -187,8 +199,8 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
     @Test
     public final void aCommitThatSucceedsIsDurableAlsoIfOthersFail() {
         Assumptions.assumeFalse(usesRealFiles());
-        CrashFileSystem whole = CrashFileSystem.create();
-        state(whole.directory("state")).run(state -> state.play(log(1), new SplittableRandom(1)));
+        CrashFileSystem whole = emptyDisk();
+        state(whole.directory("state")).runWithoutFaults(state -> state.play(log(1), new SplittableRandom(1)));
         for (long sync = 0; sync < whole.syncs(); sync++) {
             long failing = sync;
             checkFailingDisk("after sync " + sync + " failed", files -> files.failSyncAfter(failing));
@@ -200,7 +212,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
     }
 
     private void checkFailingDisk(String when, Consumer<CrashFileSystem> fault) {
-        CrashFileSystem files = CrashFileSystem.create();
+        CrashFileSystem files = emptyDisk();
         StateOnDisk state = state(files.directory("state"));
         fault.accept(files);
         state.run(running -> running.play(log(1), new SplittableRandom(1)));
@@ -220,7 +232,7 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
             StateOnDisk state = state(directory);
             List<Killed> killed = new ArrayList<>();
             state.afterEachStep(() -> killed.add(new Killed(DirectoryImage.of(directory), state.possible())));
-            state.run(running -> running.play(log, random));
+            state.runWithoutFaults(running -> running.play(log, random));
             for (int step = 0; step < killed.size(); step++) {
                 Path copy = newDirectory();
                 killed.get(step).image().writeTo(copy);
@@ -228,6 +240,39 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
                         .checkAfterCrash("seed " + seed + ", killed after step " + step, log(3));
             }
         }
+    }
+
+    /** Many stores commit when they are closed. The node would apply those commands a second time. */
+    @Test
+    void closingDoesNotCommit() throws IOException {
+        CommandLog log = log(1, 2 * StateOnDisk.MAX_COMMANDS);
+        StateOnDisk state = state(newDirectory());
+        state.runWithoutFaults(running -> {
+            running.play(log, new SplittableRandom(1));
+            running.applyNext(log, StateOnDisk.MAX_COMMANDS);
+        });
+        state.checkAfterCrash("closed with commands that were not committed", log(3));
+    }
+
+    @Test
+    void aRestoredStateCountsOnlyOnceItIsCommitted() throws IOException {
+        CommandLog other = log(2);
+        StateMachineUnderTest source = new StateMachineUnderTest(create());
+        source.apply(other.entries());
+        var captured = source.captured();
+        StateOnDisk state = state(newDirectory());
+        state.runWithoutFaults(running -> {
+            running.play(log(1), new SplittableRandom(1));
+            running.restoreWithoutCommit(captured, other);
+        });
+        state.checkAfterCrash("closed between restore() and the next commit", log(3));
+    }
+
+    @Test
+    void aCommitIsFinishedOnAnotherThread() throws IOException {
+        StateOnDisk state = state(newDirectory());
+        state.runWithoutFaults(running -> running.playOnTwoThreads(log(1), callTimeout()));
+        state.checkAfterCrash("closed after commits that another thread has finished", log(3));
     }
 
     private record Killed(DirectoryImage image, List<StateOnDisk.Committed> possible) {}

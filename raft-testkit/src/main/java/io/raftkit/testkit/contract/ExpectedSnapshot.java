@@ -100,6 +100,17 @@ record ExpectedSnapshot(Snapshot snapshot, Bytes state) {
         }
     }
 
+    /** Checks that the store returns the state from {@code offset} on as it was written, or throws an IOException. */
+    void checkRestReadableOrRefused(Guarantee guarantee, SnapshotStore store, int offset) {
+        try (InputStream source = store.open(snapshot, offset)) {
+            guarantee.check(
+                    Bytes.wrap(source.readNBytes(state.length() - offset)).equals(state.slice(offset)),
+                    "From offset " + offset + " on, the snapshot at " + this + " is read with other bytes");
+        } catch (IOException refused) {
+            // The store has detected the damage.
+        }
+    }
+
     /** Checks that {@code commit} fails. */
     static void checkCommitFails(Guarantee guarantee, SnapshotStore.Writer writer, String because) {
         try {

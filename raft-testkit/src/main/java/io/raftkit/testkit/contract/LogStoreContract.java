@@ -15,6 +15,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.testkit.files.CrashFileSystem;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,8 +49,8 @@ public abstract class LogStoreContract extends RunnerCheck {
     private static final int STEPS = 60;
     private static final int BIG_BYTES = 4 << 20;
 
-    private final CrashFileSystem files = CrashFileSystem.create();
     private final List<LogStoreUnderTest> logs = new ArrayList<>();
+    private @Nullable CrashFileSystem files;
     private int directories;
 
     /** For subclasses, which implement {@link #open}. */
@@ -64,8 +66,23 @@ public abstract class LogStoreContract extends RunnerCheck {
      * An empty directory. It is in a {@link CrashFileSystem}; override this if the store needs another file system.
      */
     protected Path newDirectory() {
+        if (files == null) {
+            files = emptyDisk();
+        }
         directories++;
         return files.directory("store-" + directories);
+    }
+
+    /**
+     * Whether the tests use {@link CrashFileSystem#likeWindows}; false unless overridden. To test both, override this
+     * in a subclass of your test.
+     */
+    protected boolean imitatesWindows() {
+        return false;
+    }
+
+    final CrashFileSystem emptyDisk() {
+        return imitatesWindows() ? CrashFileSystem.likeWindows() : CrashFileSystem.create();
     }
 
     private LogStoreUnderTest newLog() {
@@ -104,6 +121,20 @@ public abstract class LogStoreContract extends RunnerCheck {
         assertThat(other.open("opened again").incarnation())
                 .as("every new store has an incarnation of its own: the cluster recognizes a lost disk by it")
                 .isNotEqualTo(first.incarnation());
+    }
+
+    @Test
+    void aStoreAlwaysGivesTheSameAnswerWhetherItIsDurable() {
+        LogStore store = open(newDirectory());
+        List<Boolean> answers = new ArrayList<>();
+        try (store) {
+            answers.add(store.isDurable());
+            store.recover(new LogStore.Context(GroupId.DEFAULT, SELF, new ManualEventLoop()));
+            answers.add(store.isDurable());
+        }
+        assertThat(answers)
+                .as("isDurable() never changes: it is the same before recover(), after it and after close()")
+                .containsOnly(store.isDurable());
     }
 
     @Test
@@ -263,11 +294,50 @@ public abstract class LogStoreContract extends RunnerCheck {
             log.perform(new LogOperation.Compact(new LogId(upTo <= 40 ? 1 : 2, upTo)));
             log.runDiskLoop();
             log.checkReads("after a compaction up to " + upTo);
+            checkCompactedRead(log.store(), upTo);
             reopen(log);
             log.checkReads("after a compaction up to " + upTo + ", closing and opening");
+            checkCompactedRead(log.store(), upTo);
         }
         append(log, entries(2, 81, 90));
         reopen(log);
+    }
+
+    private static void checkCompactedRead(LogStore store, long compacted) {
+        assertThat(store.read(0, Long.MAX_VALUE, 1))
+                .as("after a compaction up to " + compacted + ", a read after 0 returns entry 1 or nothing")
+                .allMatch(entry -> entry.index() == 1);
+    }
+
+    /** The store may skip what the state contains, but the node needs all that follows it. */
+    @Test
+    void aStoreOpensBehindAStateOnDisk() {
+        Path directory = newDirectory();
+        LogStoreUnderTest log = newLog(directory);
+        LogEntry configuration = LogEntry.of(new LogId(2, 61), EntryType.CONFIGURATION, 1061, Bytes.utf8("members"));
+        append(log, entries(1, 1, 40));
+        log.runDiskLoop();
+        append(log, entries(2, 41, 60));
+        log.write(new HardState(2, SELF), LogWrite.NO_TRUNCATION, List.of(configuration));
+        log.close();
+        for (long stateIndex : new long[] {1, 40, 60}) {
+            try (LogStore store = open(directory)) {
+                RecoveredLog found = store.recover(new LogStore.Context(
+                        GroupId.DEFAULT, SELF, new ManualEventLoop(), DiskListener.NONE, stateIndex));
+                String when = "with a state on disk up to " + stateIndex + ": ";
+                assertThat(found.hardState()).as(when + "term and vote").isEqualTo(new HardState(2, SELF));
+                assertThat(found.last()).as(when + "the last entry").isEqualTo(configuration.id());
+                assertThat(found.contains(log.current().idAt(stateIndex)))
+                        .as(when + "the log knows the term of that entry")
+                        .isTrue();
+                assertThat(found.configurations())
+                        .as(when + "later configurations")
+                        .containsExactly(configuration);
+                assertThat(store.read(stateIndex, Long.MAX_VALUE, Long.MAX_VALUE))
+                        .as(when + "later entries")
+                        .isEqualTo(log.current().after(stateIndex));
+            }
+        }
     }
 
     @Test
@@ -327,7 +397,11 @@ public abstract class LogStoreContract extends RunnerCheck {
         log.close();
         log.close();
         CompletionStage<Void> late = log.store().write(LogWrite.append(entries(1, 2, 2)));
+        CompletionStage<Void> lateReset = log.store().reset(new LogId(1, 9));
         log.runDiskLoop();
+        assertThat(lateReset.toCompletableFuture())
+                .as("a reset of a closed store completes with a failure")
+                .isCompletedExceptionally();
         assertThat(late.toCompletableFuture())
                 .as("a write to a closed store completes with a failure")
                 .isCompletedExceptionally();

@@ -145,6 +145,13 @@ final class MessageExchange {
         throw guarantee.violated("Not seen within " + TIMEOUT + ": " + what);
     }
 
+    /** Lets time pass, for something that must not happen. */
+    void pause(long millis) {
+        for (long poll = 0; poll < TimeUnit.MILLISECONDS.toNanos(millis) / POLL_NANOS; poll++) {
+            passTime.run();
+        }
+    }
+
     /** Sends on a thread of its own, and fails if the call blocks. */
     void sendWithoutBlocking(TransportPeer from, NodeId to, Envelope envelope) {
         CompletableFuture<Void> sent = new CompletableFuture<>();

@@ -6,15 +6,13 @@ import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
  * The part of {@link SnapshotStoreContract} about receiving snapshots from other servers, and about reading them to
  * send them.
  */
-abstract class ReceivingContract extends RunnerCheck {
+abstract class ReceivingContract extends ClaimingContract {
     private static final Guarantee RECEIVED =
             new Guarantee("a received snapshot that was committed can be used like one that was taken locally");
     private static final Guarantee NOT_YET =
@@ -25,6 +23,10 @@ abstract class ReceivingContract extends RunnerCheck {
             new Guarantee("receiving starts at byte 0 when another snapshot is announced");
     private static final Guarantee AS_ANNOUNCED = new Guarantee(
             "commit() fails and discards the received bytes if their length or checksum is not the announced one");
+    private static final Guarantee ANNOUNCED =
+            new Guarantee("announced() returns the snapshot that was given to receive()");
+    private static final Guarantee ONE_PART =
+            new Guarantee("receive() deletes the received part of any other snapshot");
     private static final Guarantee SIDE_BY_SIDE =
             new Guarantee("a snapshot can be taken while another one is received");
     private static final Guarantee FROM_ANYWHERE = new Guarantee("a state can be read from any offset");
@@ -34,31 +36,12 @@ abstract class ReceivingContract extends RunnerCheck {
     /** Long enough for several chunks. */
     private static final int LENGTH = 300_000;
 
-    SnapshotStore opened;
-
-    abstract SnapshotStore open() throws IOException;
-
     /**
      * Whether the store, when it is opened again, continues to receive a snapshot where it stopped; true unless
      * overridden.
      */
     protected boolean resumes() {
         return true;
-    }
-
-    @BeforeEach
-    final void begin() throws IOException {
-        opened = open();
-    }
-
-    @AfterEach
-    final void end() {
-        opened.close();
-    }
-
-    final void reopen() throws IOException {
-        opened.close();
-        opened = open();
     }
 
     @Test
@@ -68,6 +51,9 @@ abstract class ReceivingContract extends RunnerCheck {
             ExpectedSnapshot sent = ExpectedSnapshot.expected(20 + length, length);
             Snapshot committed;
             try (SnapshotStore.Partial partial = opened.receive(sent.snapshot())) {
+                ANNOUNCED.check(
+                        partial.announced().equals(sent.snapshot()),
+                        "Expected " + sent.snapshot() + ", found " + partial.announced());
                 append(partial, sent.state(), 70_000);
                 RECEIVED.check(
                         partial.received() == length,
@@ -157,6 +143,36 @@ abstract class ReceivingContract extends RunnerCheck {
             partial.commit();
         }
         isLatest(BEGINS, other);
+    }
+
+    @Test
+    void onlyTheLastAnnouncedSnapshotIsKeptInPart() throws IOException {
+        for (int index : new int[] {30, 20, 30}) {
+            ExpectedSnapshot sent = ExpectedSnapshot.expected(index, LENGTH);
+            try (SnapshotStore.Partial partial = opened.receive(sent.snapshot())) {
+                ONE_PART.check(
+                        partial.received() == 0,
+                        "received() returns " + partial.received() + " although another snapshot was received since");
+                partial.append(sent.state().slice(0, 200_000));
+            }
+            ONE_PART.check(
+                    opened.incomplete().stream().allMatch(sent.snapshot()::equals),
+                    "After a part of " + sent + " was received, incomplete() returns " + opened.incomplete());
+        }
+    }
+
+    @Test
+    void uncommittedSnapshotsAreNotListed() throws IOException {
+        ExpectedSnapshot before = ExpectedSnapshot.take(opened, 30, 100);
+        ExpectedSnapshot sent = ExpectedSnapshot.expected(20, LENGTH);
+        try (SnapshotStore.Writer writer = opened.begin(ExpectedSnapshot.metadata(10));
+                SnapshotStore.Partial partial = opened.receive(sent.snapshot())) {
+            sent.state().writeTo(writer.output());
+            append(partial, sent.state(), LENGTH);
+            LISTED.check(
+                    opened.list().equals(List.of(before.snapshot())),
+                    "Only " + before + " is committed, but list() returns " + opened.list());
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkit.testkit.contract;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.testkit.files.CrashFileSystem;
@@ -8,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,25 +17,21 @@ import org.jspecify.annotations.Nullable;
  * again and checks the snapshots that it finds.
  */
 abstract class SnapshotPowerFailure {
-    /** Opens the store under test. */
-    @FunctionalInterface
-    interface Opener {
-        SnapshotStore open(Path directory) throws IOException;
-    }
-
     private final Guarantee guarantee;
-    private final Opener opener;
-    private final CrashFileSystem files = CrashFileSystem.create();
-    private final Path directory = files.directory("node").resolve("snapshots");
+    private final DirectorySnapshotStoreContract contract;
+    private final CrashFileSystem files;
+    private final Path directory;
 
-    private SnapshotPowerFailure(Guarantee guarantee, Opener opener) {
+    private SnapshotPowerFailure(Guarantee guarantee, DirectorySnapshotStoreContract contract) {
         this.guarantee = guarantee;
-        this.opener = opener;
+        this.contract = contract;
+        this.files = contract.emptyDisk();
+        this.directory = files.directory("node").resolve("snapshots");
     }
 
-    /** Opens the store, before or after the power failure. */
+    /** Opens and claims the store, before or after the power failure. */
     final SnapshotStore open() throws IOException {
-        return opener.open(directory);
+        return ClaimingContract.claimed(contract.open(directory));
     }
 
     /**
@@ -44,25 +42,60 @@ abstract class SnapshotPowerFailure {
      */
     final boolean after(long changes, long seed) {
         files.powerOffAfter(changes);
-        work();
+        workUntil(files::isPoweredOff);
         boolean hasFailed = files.isPoweredOff();
         if (seed == 0) {
             files.crashKeepingNothing();
         } else {
             files.crash(new SplittableRandom(seed * 1_000_003 + changes));
         }
-        Guarantee afterCut =
-                new Guarantee(guarantee.text() + " (power cut after " + changes + " changes, seed " + seed + ")");
-        try (SnapshotStore store = open()) {
-            check(afterCut, store);
-        } catch (IOException e) {
-            throw afterCut.violated("After the power failure, the store cannot be opened or used", e);
-        }
+        checkAfter("power cut after " + changes + " changes, seed " + seed);
         return hasFailed;
     }
 
-    /** Uses the store, and returns without an error when the power fails. */
-    abstract void work();
+    /**
+     * Lets {@code syncs} syncs succeed and one fail, and cuts the power when the work has ended.
+     *
+     * @return whether a sync failed
+     */
+    final boolean afterFailedSync(long syncs) {
+        files.failSyncAfter(syncs);
+        workUntil(() -> files.failedSyncs() > 0);
+        files.crashKeepingNothing();
+        checkAfter("sync " + syncs + " failed, then the power");
+        return files.failedSyncs() > 0;
+    }
+
+    /** Works on a disk of {@code bytes}, and cuts the power when the work has ended. */
+    final void afterFullDisk(long bytes) {
+        files.limit(bytes);
+        workUntil(() -> true);
+        files.limit(Long.MAX_VALUE);
+        files.crashKeepingNothing();
+        checkAfter("the disk was full at " + bytes + " bytes, then the power failed");
+    }
+
+    private void workUntil(BooleanSupplier hasDiskFailed) {
+        try {
+            work();
+        } catch (IOException | StorageException | AssertionError e) {
+            if (!hasDiskFailed.getAsBoolean()) {
+                throw guarantee.violated("The store fails although the disk works", e);
+            }
+        }
+    }
+
+    private void checkAfter(String fault) {
+        Guarantee afterFault = new Guarantee(guarantee.text() + " (" + fault + ")");
+        try (SnapshotStore store = open()) {
+            check(afterFault, store);
+        } catch (IOException | StorageException e) {
+            throw afterFault.violated("After the power failure, the store cannot be opened or used", e);
+        }
+    }
+
+    /** Uses the store until the end or the first failure, and records in fields how far it came. */
+    abstract void work() throws IOException;
 
     /** Checks the store that was opened after the power failure. */
     abstract void check(Guarantee guarantee, SnapshotStore store) throws IOException;
@@ -74,18 +107,16 @@ abstract class SnapshotPowerFailure {
         private @Nullable ExpectedSnapshot committed;
         private @Nullable ExpectedSnapshot attempted;
 
-        WhileTaking(Guarantee guarantee, Opener opener) {
-            super(guarantee, opener);
+        WhileTaking(Guarantee guarantee, DirectorySnapshotStoreContract contract) {
+            super(guarantee, contract);
         }
 
         @Override
-        void work() {
+        void work() throws IOException {
             try (SnapshotStore store = open()) {
                 for (int index = 10; index <= 30; index += 10) {
                     take(store, index);
                 }
-            } catch (IOException powerFailed) {
-                // The fields hold the last snapshot that was committed, and the one that was in progress.
             }
         }
 
@@ -141,29 +172,25 @@ abstract class SnapshotPowerFailure {
         private boolean isTaken;
         private boolean isCommitted;
 
-        WhileReceiving(Guarantee guarantee, Opener opener) {
-            super(guarantee, opener);
+        WhileReceiving(Guarantee guarantee, DirectorySnapshotStoreContract contract) {
+            super(guarantee, contract);
         }
 
         @Override
-        void work() {
-            try {
-                try (SnapshotStore store = open()) {
-                    ExpectedSnapshot.take(store, ExpectedSnapshot.metadata(10), own.state());
-                    isTaken = true;
-                    try (SnapshotStore.Partial partial = store.receive(sent.snapshot())) {
-                        partial.append(sent.state().slice(0, PIECE));
-                        partial.append(sent.state().slice(PIECE, PIECE));
-                    }
+        void work() throws IOException {
+            try (SnapshotStore store = open()) {
+                ExpectedSnapshot.take(store, ExpectedSnapshot.metadata(10), own.state());
+                isTaken = true;
+                try (SnapshotStore.Partial partial = store.receive(sent.snapshot())) {
+                    partial.append(sent.state().slice(0, PIECE));
+                    partial.append(sent.state().slice(PIECE, PIECE));
                 }
-                try (SnapshotStore store = open();
-                        SnapshotStore.Partial partial = store.receive(sent.snapshot())) {
-                    ReceivingContract.append(partial, sent.state(), PIECE);
-                    partial.commit();
-                    isCommitted = true;
-                }
-            } catch (IOException | AssertionError powerFailed) {
-                // The fields tell how far it came.
+            }
+            try (SnapshotStore store = open();
+                    SnapshotStore.Partial partial = store.receive(sent.snapshot())) {
+                ReceivingContract.append(partial, sent.state(), PIECE);
+                partial.commit();
+                isCommitted = true;
             }
         }
 

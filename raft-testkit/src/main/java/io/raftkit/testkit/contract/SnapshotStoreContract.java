@@ -49,8 +49,8 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
             new Guarantee("a new snapshot contains nothing of an earlier one that was aborted");
 
     /**
-     * Opens the store, as a starting node does. It is empty the first time; when a test opens it again, it must contain
-     * the snapshots that were committed before.
+     * Creates a store; the test calls its {@code claim}. Within a test, every call gives a new store on the same place,
+     * such as a table or a bucket, which is empty at first. A store in memory may return the same instance again.
      */
     @Override
     protected abstract SnapshotStore open() throws IOException;
@@ -160,7 +160,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
         SnapshotStore.Writer writer = opened.begin(ExpectedSnapshot.metadata(20));
         opened.close();
         ExpectedSnapshot.checkCommitFails(CLOSED, writer, "The store was closed before commit()");
-        opened = open();
+        begin();
         checkStillLatest(before, "being written when the store was closed");
         checkLatest(take(20, 50));
     }
@@ -187,6 +187,21 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
         checkLatest(all.get(all.size() - 1));
     }
 
+    /** The store may keep a snapshot while it is read. */
+    @Test
+    void aSnapshotThatWasReadIsDeletedWithTheNext() throws IOException {
+        ExpectedSnapshot read = take(10, 200_000);
+        try (InputStream source = opened.open(read.snapshot())) {
+            source.skipNBytes(1);
+            for (int i = 1; i <= kept(); i++) {
+                take(10 + i, 100);
+            }
+        }
+        take(100 + kept(), 100);
+        ExpectedSnapshot.checkUnavailable(
+                KEPT, opened, read.snapshot(), "The stream of an old snapshot was closed before the next was taken");
+    }
+
     @Test
     public final void anOlderSnapshotThatIsCommittedLaterIsNotTheLatest() throws IOException {
         ExpectedSnapshot newer = take(1000, 100);
@@ -207,6 +222,24 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
         reopen();
         checkLatest(second);
         second.checkReadable(SURVIVES, opened);
+    }
+
+    @Test
+    void aSnapshotMayBeTakenAgainWhileItIsRead() throws IOException {
+        ExpectedSnapshot first = take(10, 200_000);
+        ExpectedSnapshot second;
+        try (InputStream source = opened.open(first.snapshot())) {
+            second = ExpectedSnapshot.take(opened, ExpectedSnapshot.metadata(10), ExpectedSnapshot.state(200_000, 77));
+            try {
+                BESIDE.check(
+                        Bytes.wrap(source.readAllBytes()).equals(first.state()),
+                        "Another snapshot at the same index replaced it, and the stream returns other bytes");
+            } catch (IOException itIsGone) {
+                // As for any snapshot that was deleted.
+            }
+        }
+        checkLatest(second);
+        second.checkReadable(BESIDE, opened);
     }
 
     @Test

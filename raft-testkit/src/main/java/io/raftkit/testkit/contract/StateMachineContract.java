@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.Checked;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -20,8 +22,9 @@ import org.junit.jupiter.api.Test;
  * The guarantees that a node needs of every {@link StateMachine}. To test a state machine, extend this contract with a
  * public class: then a Surefire that is too old to run the tests fails instead of ignoring them.
  *
- * <p>The tests compare states by the results of queries and of further commands. So the queries should show as much of
- * the state as possible, and the commands should affect each other: use few keys and small numbers.
+ * <p>The tests compare states by the results of queries, and by the results and events of further commands. So the
+ * queries should show as much of the state as possible, and the commands should affect each other: use few keys and
+ * small numbers. Commands come with and without sessions, and sessions end.
  *
  * <p>A failure message begins with the guarantee that was violated, followed by the seed of the commands. The same seed
  * gives the same commands.
@@ -30,6 +33,9 @@ public abstract class StateMachineContract extends RunnerCheck {
     private static final Guarantee DETERMINISTIC =
             new Guarantee("the same commands give the same results and the same state on every server: apply must "
                     + "not depend on clocks, random numbers, hash order or shared state");
+    private static final Guarantee STATELESS_CHECK = new Guarantee("check neither uses nor changes the state");
+    private static final Guarantee SAME_EFFECT =
+            new Guarantee("the effect of a command does not depend on ApplyContext.checked()");
     private static final Guarantee QUERIES_CHANGE_NOTHING = new Guarantee("a query does not change the state");
     private static final Guarantee CAPTURES_CHANGE_NOTHING =
             new Guarantee("taking a capture does not change the state");
@@ -113,6 +119,7 @@ public abstract class StateMachineContract extends RunnerCheck {
                 StateMachineUnderTest other = machine();
                 DETERMINISTIC.checkEqual(
                         log + ", on server " + server + " result", results, other.apply(log.entries()));
+                StateMachineUnderTest.COMPARED.checkEqual(log + ": part", first.comparedParts(), other.comparedParts());
                 checkSameState(DETERMINISTIC, log, first, other);
             }
         });
@@ -132,6 +139,43 @@ public abstract class StateMachineContract extends RunnerCheck {
                 DETERMINISTIC.checkEqual(
                         log + ", on two servers alternately, at command " + i + ": result", expected, two.apply(entry));
             }
+        });
+    }
+
+    @Test
+    void checkingACommandNeitherUsesNorChangesTheState() {
+        forEachLog(log -> {
+            StateMachineUnderTest empty = machine();
+            StateMachineUnderTest checking = machine();
+            for (CommandLog.Entry entry : log.entries()) {
+                StateMachineUnderTest.Verdict expected = empty.check(entry.command());
+                StateMachineUnderTest.Verdict found = checking.check(entry.command());
+                STATELESS_CHECK.check(
+                        found.equals(expected),
+                        log + ", for " + Guarantee.shown(entry.command()) + ": a new state machine gives " + expected
+                                + ", one that has applied commands " + found);
+                checking.apply(List.of(entry));
+            }
+            checkSameState(STATELESS_CHECK, log, machine(), empty);
+        });
+    }
+
+    /** Nodes of different versions are told different things about the same command. */
+    @Test
+    void aCheckedCommandHasTheSameEffectWhicheverVersionCheckedIt() {
+        forEachLog(log -> {
+            StateMachineUnderTest same = machine();
+            StateMachineUnderTest later = machine();
+            for (CommandLog.Entry entry : log.entries()) {
+                OptionalInt needed = same.check(entry.command()).version();
+                boolean isChecked = needed.isPresent()
+                        && needed.getAsInt() <= entry.context().applicationVersion();
+                SAME_EFFECT.checkEqual(
+                        log + ", for " + Guarantee.shown(entry.command()) + ": result",
+                        same.apply(List.of(isChecked ? entry.as(Checked.YES) : entry)),
+                        later.apply(List.of(isChecked ? entry.as(Checked.BY_EARLIER_VERSION) : entry)));
+            }
+            checkSameState(SAME_EFFECT, log, same, later);
         });
     }
 

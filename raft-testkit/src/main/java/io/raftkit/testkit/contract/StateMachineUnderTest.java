@@ -8,16 +8,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
 
 /** A state machine under test. Keeps a copy of every result, to detect results that change afterwards. */
 final class StateMachineUnderTest {
     static final Guarantee RESULTS =
             new Guarantee("every command and every query returns a result that never changes afterwards");
+    static final Guarantee COMPARED =
+            new Guarantee("comparedPart returns the same for the same command and result on every server");
     static final Guarantee WRITES = new Guarantee("a capture can be written");
     static final Guarantee RESTORES = new Guarantee("restore recreates the captured state");
 
     private final StateMachine machine;
     private final List<Given> given = new ArrayList<>();
+    private final List<Bytes> comparedParts = new ArrayList<>();
 
     private record Given(Bytes asked, Bytes result, Bytes copy) {}
 
@@ -25,20 +30,60 @@ final class StateMachineUnderTest {
         this.machine = machine;
     }
 
-    /** Applies commands and returns their results. */
+    /** Applies commands, and returns for each its result and the events that it has published. */
     List<Bytes> apply(List<CommandLog.Entry> entries) {
         List<Bytes> results = new ArrayList<>();
         for (CommandLog.Entry entry : entries) {
             try {
-                results.add(watched(entry.command(), machine.apply(entry.context(), entry.command())));
+                List<Bytes> events = new ArrayList<>();
+                Bytes result = entry.applyTo(machine, event -> events.add(watched(entry.command(), event)));
+                results.add(withEvents(watched(entry.command(), result), events));
+                comparedParts.add(comparedPart(entry.command(), result));
             } catch (RuntimeException e) {
                 throw RESULTS.violated(
-                        "apply throws for the command " + Guarantee.shown(entry.command())
-                                + ", which would stop the node",
+                        (entry.ended() == null ? "apply" : "sessionEnded or apply") + " throws for the command "
+                                + Guarantee.shown(entry.command()) + ", which would stop the node",
                         e);
             }
         }
         return results;
+    }
+
+    private Bytes comparedPart(Bytes command, Bytes result) {
+        try {
+            return Objects.requireNonNull(machine.comparedPart(command, result), "it returns null");
+        } catch (RuntimeException e) {
+            throw COMPARED.violated("It fails for the result " + Guarantee.shown(result), e);
+        }
+    }
+
+    /** The part of each result so far that a leader would compare. */
+    List<Bytes> comparedParts() {
+        return comparedParts;
+    }
+
+    /** The outcome of {@link StateMachine#check}; {@code version} is empty if the command is refused or not checked. */
+    record Verdict(boolean isRefused, OptionalInt version) {}
+
+    Verdict check(Bytes command) {
+        try {
+            return new Verdict(false, machine.check(command));
+        } catch (RuntimeException refused) {
+            return new Verdict(true, OptionalInt.empty());
+        }
+    }
+
+    private static Bytes withEvents(Bytes result, List<Bytes> events) {
+        if (events.isEmpty()) {
+            return result;
+        }
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        all.writeBytes(result.toByteArray());
+        for (Bytes event : events) {
+            all.writeBytes(Bytes.utf8(", event ").toByteArray());
+            all.writeBytes(event.toByteArray());
+        }
+        return Bytes.wrap(all.toByteArray());
     }
 
     /** Runs queries and returns their results; a query that throws returns the name of its exception. */
@@ -68,7 +113,9 @@ final class StateMachineUnderTest {
         for (Given each : given) {
             if (!each.copy.equals(each.result)) {
                 RESULTS.checkEqual(
-                        "The result of " + Guarantee.shown(each.asked) + " after later calls", each.copy, each.result);
+                        "The result or an event of " + Guarantee.shown(each.asked) + " after later calls",
+                        each.copy,
+                        each.result);
             }
         }
     }

@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -16,6 +17,9 @@ final class StateOnDisk {
     private static final Guarantee WHOLE = new Guarantee(
             "after a crash, the state machine has the state and the position of its last commit or of the one before");
     private static final Guarantee CONTINUES = new Guarantee("a state machine continues after a crash");
+    private static final Guarantee WORKS = new Guarantee("a state machine works while its disk does");
+    private static final Guarantee BESIDE =
+            new Guarantee("a commit is finished on another thread, while further commands are applied");
 
     /** The maximum number of commands that one process applies. */
     static final int MAX_COMMANDS = 24;
@@ -38,6 +42,7 @@ final class StateOnDisk {
     private List<Committed> possible;
 
     private int commits;
+    private boolean isDiskIntact;
     private Step afterEachStep = () -> {};
     private @Nullable DurableStateMachine machine;
 
@@ -66,10 +71,23 @@ final class StateOnDisk {
                 machine = contract.open(directory);
             }
             work.accept(this);
-        } catch (IOException | RuntimeException expected) {
-            // The power is off, or the disk has failed and the state machine has stopped.
+        } catch (IOException | RuntimeException e) {
+            failed(e); // the state machine has stopped
+        } finally {
+            closeQuietly();
         }
-        closeQuietly();
+    }
+
+    /** Like {@link #run}, on a disk that does not fail. */
+    void runWithoutFaults(Consumer<StateOnDisk> work) {
+        isDiskIntact = true;
+        run(work);
+    }
+
+    private void failed(Exception failure) {
+        if (isDiskIntact) {
+            throw WORKS.violated("It throws although the disk has not failed", failure);
+        }
     }
 
     /** Simulates the end of the process, which releases its locks. */
@@ -97,10 +115,7 @@ final class StateOnDisk {
         Pending pending = null;
         int end = Math.min(log.length(), applied.size() + MAX_COMMANDS);
         while (applied.size() < end) {
-            CommandLog.Entry next = log.entries().get(applied.size());
-            machine().apply(next.context(), next.command());
-            applied.add(next);
-            step();
+            applyNext(log, 1);
             if (pending == null && random.nextInt(4) == 0) {
                 pending = commit();
             } else if (pending != null && random.nextInt(2) == 0) {
@@ -112,6 +127,35 @@ final class StateOnDisk {
             finish(pending);
         }
         finish(commit());
+    }
+
+    /** Applies {@code count} commands of {@code log} that follow the present state. */
+    void applyNext(CommandLog log, int count) {
+        for (int i = 0; i < count; i++) {
+            CommandLog.Entry next = log.entries().get(applied.size());
+            next.applyTo(machine(), event -> {});
+            applied.add(next);
+            step();
+        }
+    }
+
+    /** Applies commands and commits on one thread, and finishes each commit on another, as a node does. */
+    void playOnTwoThreads(CommandLog log, Duration timeout) {
+        try (ApplyThread applying = new ApplyThread(BESIDE, timeout);
+                ApplyThread finishing = new ApplyThread(BESIDE, timeout)) {
+            for (int round = 0; round < 3; round++) {
+                Pending pending = applying.call(() -> {
+                    applyNext(log, MAX_COMMANDS / 6);
+                    Pending begun = commit();
+                    applyNext(log, MAX_COMMANDS / 6);
+                    return begun;
+                });
+                finishing.call(() -> {
+                    finish(pending);
+                    return pending;
+                });
+            }
+        }
     }
 
     private record Pending(DurableStateMachine.Commit commit, Committed state) {}
@@ -132,7 +176,7 @@ final class StateOnDisk {
             pending.commit().finish();
             possible = new ArrayList<>(List.of(pending.state()));
         } catch (IOException e) {
-            // Not durable, or not known to be.
+            failed(e); // not durable, or not known to be
         }
         step();
     }
@@ -147,15 +191,19 @@ final class StateOnDisk {
 
     /** Replaces the state by that after all commands of {@code log}. */
     void restore(Bytes captured, CommandLog log) {
+        restoreWithoutCommit(captured, log);
+        finish(commit());
+    }
+
+    void restoreWithoutCommit(Bytes captured, CommandLog log) {
         possible.add(NOTHING);
         try {
             machine().restore(captured.asInputStream());
         } catch (IOException e) {
-            throw new IllegalStateException("the disk has failed", e);
+            throw new IllegalStateException("restore() fails", e);
         }
         applied.clear();
         applied.addAll(log.entries());
-        finish(commit());
     }
 
     /**

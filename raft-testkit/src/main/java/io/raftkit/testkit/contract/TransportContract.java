@@ -51,6 +51,8 @@ public abstract class TransportContract extends RunnerCheck {
     private static final Guarantee TOLD = new Guarantee(
             "a server that closes is reported as disconnected to the servers that were connected with it");
     private static final Guarantee IN_USE = new Guarantee("start throws a TransportException if the address is in use");
+    private static final Guarantee MOVED = new Guarantee("reconfigure replaces the address of a server");
+    private static final Guarantee HINTED = new Guarantee("the addresses that were given to hint are tried too");
 
     private static final ClusterId OTHER_CLUSTER = new ClusterId(new UUID(2, 2));
     private static final Incarnation LIFE = new Incarnation(new UUID(3, 3));
@@ -92,6 +94,11 @@ public abstract class TransportContract extends RunnerCheck {
      * that.
      */
     protected boolean tellsThatAPeerHasClosed() {
+        return false;
+    }
+
+    /** Whether the transport implements {@link Transport#hint}; unless overridden, its test is skipped. */
+    protected boolean triesHintedAddresses() {
         return false;
     }
 
@@ -361,14 +368,65 @@ public abstract class TransportContract extends RunnerCheck {
         throw IN_USE.violated("Two servers have started at the address " + one.endpoint());
     }
 
+    @Test
+    void aServerIsReachedAtItsNewAddress() {
+        TransportPeer one = started("n1");
+        TransportPeer two = started("n2");
+        TransportPeer.formCluster(one, two);
+        exchange.awaitBothWays(CONNECTS, one, two);
+        two.close();
+        TransportPeer moved = started(elsewhere(two.id(), "n3"), List.of());
+        TransportPeer.formCluster(one, moved);
+        exchange.awaitBothWays(MOVED, one, moved);
+    }
+
+    /** By its outdated address, n1 takes n3 for n2. */
+    @Test
+    void serversThatHaveAllMovedAreFoundByHints() {
+        assumeTrue(triesHintedAddresses(), "this transport ignores hints");
+        TransportPeer one = started(listening("n1"), List.of(listening("n2")));
+        TransportPeer two = started(listening("n2"), List.of(listening("n1")));
+        started("n3").reconfigure(MessageExchange.CLUSTER, List.of(listening("n3")), List.of());
+        one.reconfigure(MessageExchange.CLUSTER, List.of(one.endpoint(), elsewhere(two.id(), "n3")), List.of());
+        two.reconfigure(MessageExchange.CLUSTER, List.of(elsewhere(one.id(), "n4"), two.endpoint()), List.of());
+        exchange.awaitBothWays(HINTED, one, two);
+    }
+
+    @Test
+    void theLoopOfATransportDeliversItsMessagesAndEndsWithIt() {
+        connectedPair().checkLoop();
+    }
+
+    @Test
+    void closeWaitsForARunningDelivery() {
+        connectedPair().checkCloseWaits();
+    }
+
+    @Test
+    void theTransportDescribesItselfAndItsLinksTruly() {
+        connectedPair().checkDescriptions();
+    }
+
+    private ConnectedPair connectedPair() {
+        return new ConnectedPair(exchange, started("n1"), started("n2"), CONNECTS);
+    }
+
+    /** A server at the address that {@code other} would have. */
+    private Endpoint elsewhere(NodeId id, String other) {
+        return new Endpoint(id, listening(other).address());
+    }
+
     private Endpoint listening(String id) {
         return endpoints.computeIfAbsent(NodeId.of(id), this::endpoint);
     }
 
     private TransportPeer started(String id) {
-        Endpoint self = listening(id);
+        return started(listening(id), List.of());
+    }
+
+    private TransportPeer started(Endpoint self, List<Endpoint> hints) {
         TransportPeer peer = new TransportPeer(self, create(self), deliveries);
         peers.add(peer);
-        return peer.start();
+        return peer.start(hints);
     }
 }

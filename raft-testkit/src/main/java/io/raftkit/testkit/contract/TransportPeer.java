@@ -7,12 +7,15 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
+import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Transport;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A server that only sends and receives messages, through a transport under test. */
 final class TransportPeer implements AutoCloseable {
@@ -25,6 +28,8 @@ final class TransportPeer implements AutoCloseable {
     private final DeliveryChecks deliveries;
     private final Set<NodeId> lost = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
+    private volatile Runnable duringDelivery = () -> {};
+    private @Nullable EventLoop loop;
 
     TransportPeer(Endpoint endpoint, Transport transport, DeliveryChecks deliveries) {
         this.endpoint = endpoint;
@@ -32,13 +37,16 @@ final class TransportPeer implements AutoCloseable {
         this.deliveries = deliveries;
     }
 
-    TransportPeer start() {
+    /** Starts the transport with the calls of a node, in their order. */
+    TransportPeer start(List<Endpoint> hints) {
+        loop = transport.openLoop(id() + "-raft").orElse(null);
         UUID uuid = UUID.nameUUIDFromBytes(Bytes.utf8(endpoint.toString()).toByteArray());
         transport.start(
                 new Transport.Local(GroupId.DEFAULT, endpoint, new Incarnation(uuid)), new Transport.Receiver() {
                     @Override
                     public void receive(NodeId from, Envelope envelope) {
                         deliveries.arriving(TransportPeer.this, new DeliveryChecks.Delivery(from, id(), envelope));
+                        duringDelivery.run();
                     }
 
                     @Override
@@ -47,7 +55,22 @@ final class TransportPeer implements AutoCloseable {
                         lost.add(peer);
                     }
                 });
+        transport.hint(hints);
         return this;
+    }
+
+    /** The loop that the transport has opened, if any. */
+    Optional<EventLoop> loop() {
+        return Optional.ofNullable(loop);
+    }
+
+    Transport transport() {
+        return transport;
+    }
+
+    /** Runs {@code action} within each further delivery. */
+    void duringDelivery(Runnable action) {
+        duringDelivery = action;
     }
 
     /** Makes the servers members of one cluster. */

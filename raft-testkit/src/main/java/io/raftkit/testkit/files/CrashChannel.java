@@ -31,6 +31,7 @@ final class CrashChannel extends FileChannel {
         this.node = node;
         this.mode = mode;
         this.restarts = device.restarts();
+        device.openFiles().add(node);
     }
 
     /** Whether there was no crash since the channel was opened. */
@@ -78,6 +79,7 @@ final class CrashChannel extends FileChannel {
     public int read(ByteBuffer target, long from) throws IOException {
         synchronized (device) {
             FileInode file = readable();
+            file.checkUnlocked(this, from, target.remaining(), false);
             if (from >= file.size()) {
                 return -1;
             }
@@ -113,6 +115,7 @@ final class CrashChannel extends FileChannel {
     public int write(ByteBuffer source, long to) throws IOException {
         synchronized (device) {
             FileInode file = writable();
+            file.checkUnlocked(this, to, source.remaining(), true);
             int count = room(file, to, source.remaining());
             byte[] bytes = new byte[count];
             source.get(bytes);
@@ -258,7 +261,13 @@ final class CrashChannel extends FileChannel {
     }
 
     @Override
-    protected void implCloseChannel() {}
+    protected void implCloseChannel() {
+        synchronized (device) {
+            if (isConnected()) {
+                device.openFiles().remove(node);
+            }
+        }
+    }
 
     /** A lock that is valid until it is released, its channel is closed, or a crash. */
     private static final class Lock extends FileLock {

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * store = MyStore.open(files.directory("store"));
  * }</pre>
  *
- * <p>It guarantees what POSIX guarantees, and nothing more:
+ * <p>Unless it is {@linkplain #likeWindows like Windows}, it guarantees what POSIX guarantees, and nothing more:
  *
  * <ul>
  *   <li>Written data can be read immediately. It is durable after {@code force} has returned.
@@ -44,16 +44,43 @@ import java.util.regex.Pattern;
  * intercepted.
  */
 public final class CrashFileSystem extends FileSystem {
-    private final Device device = new Device();
     private final CrashProvider provider = new CrashProvider(this);
     private final CrashPath root = new CrashPath(this, true, List.of());
-    private final DirectoryInode rootNode = new DirectoryInode(device);
+    private final Device device;
+    private final DirectoryInode rootNode;
 
-    private CrashFileSystem() {}
+    private CrashFileSystem(boolean isLikeWindows) {
+        device = new Device(isLikeWindows);
+        rootNode = new DirectoryInode(device);
+    }
 
     /** Creates an empty file system. */
     public static CrashFileSystem create() {
-        return new CrashFileSystem();
+        return new CrashFileSystem(false);
+    }
+
+    /**
+     * Creates an empty file system with the restrictions of Windows.
+     *
+     * <ul>
+     *   <li>A directory cannot be opened, and so cannot be forced. Created, renamed and deleted files are durable at
+     *       once instead.
+     *   <li>An open file cannot be deleted, renamed or replaced, and its directory cannot be renamed. Windows allows
+     *       some of this, depending on how the file was opened.
+     *   <li>A locked range of a file can be read and written only through the channel that holds the lock.
+     * </ul>
+     *
+     * <p>Like that of {@link #create}, it has no POSIX permissions. Names are case-sensitive and separated by a slash.
+     */
+    public static CrashFileSystem likeWindows() {
+        return new CrashFileSystem(true);
+    }
+
+    /** The number of channels and streams that were opened since the last crash, and are not closed. */
+    public int openFiles() {
+        synchronized (device) {
+            return device.openFiles().size();
+        }
     }
 
     /** The directory {@code /name}. It is created, durably, if it does not exist. */

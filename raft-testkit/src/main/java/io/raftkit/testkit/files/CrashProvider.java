@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryNotEmptyException;
@@ -11,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -97,6 +99,9 @@ final class CrashProvider extends FileSystemProvider {
         boolean read = !write || options.contains(StandardOpenOption.READ);
         synchronized (files.device()) {
             Inode node = write ? openOrCreate(path, options) : node(path);
+            if (node instanceof DirectoryInode && files.device().isLikeWindows()) {
+                throw new AccessDeniedException(path.toString());
+            }
             if (write && options.contains(StandardOpenOption.TRUNCATE_EXISTING) && node instanceof FileInode file) {
                 file.resize(0);
             }
@@ -161,7 +166,14 @@ final class CrashProvider extends FileSystemProvider {
     public void delete(Path path) throws IOException {
         synchronized (files.device()) {
             refuseIfFull(path, node(path));
+            refuseIfInUse(path, node(path));
             parent(path).set(name(path), null);
+        }
+    }
+
+    private void refuseIfInUse(Path path, Inode node) throws IOException {
+        if (files.device().isLikeWindows() && node.isInUse()) {
+            throw new FileSystemException(path.toString(), null, "Windows does not delete or rename an open file");
         }
     }
 
@@ -196,7 +208,9 @@ final class CrashProvider extends FileSystemProvider {
             }
             if (replaced != null) {
                 refuseIfFull(target, replaced);
+                refuseIfInUse(target, replaced);
             }
+            refuseIfInUse(source, moved);
             DirectoryInode from = parent(source);
             DirectoryInode to = parent(target);
             if (from == to) {

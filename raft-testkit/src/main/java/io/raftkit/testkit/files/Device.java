@@ -1,10 +1,17 @@
 package io.raftkit.testkit.files;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The simulated disk: its power, capacity and failures. All files are guarded by its monitor. */
 final class Device {
     private static final long NEVER = Long.MAX_VALUE;
+
+    private final boolean isLikeWindows;
+
+    /** The file of each open channel. */
+    private final List<Inode> openFiles = new ArrayList<>();
 
     private long changes;
     private long powerOffAt = NEVER;
@@ -18,6 +25,18 @@ final class Device {
     /** A change that a power failure may interrupt. */
     interface Change {
         void make();
+    }
+
+    Device(boolean isLikeWindows) {
+        this.isLikeWindows = isLikeWindows;
+    }
+
+    boolean isLikeWindows() {
+        return isLikeWindows;
+    }
+
+    List<Inode> openFiles() {
+        return openFiles;
     }
 
     long changes() {
@@ -54,6 +73,7 @@ final class Device {
         powerOffAt = NEVER;
         failingSync = NEVER;
         restarts++;
+        openFiles.clear();
     }
 
     void failSyncAfter(long count) {

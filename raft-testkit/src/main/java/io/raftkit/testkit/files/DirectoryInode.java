@@ -53,6 +53,9 @@ final class DirectoryInode extends Inode {
     private void add(Map<String, @Nullable Inode> change) {
         apply(change, seen);
         unsynced.add(change);
+        if (device().isLikeWindows()) {
+            persist();
+        }
     }
 
     private static void apply(Map<String, @Nullable Inode> change, SortedMap<String, Inode> names) {
@@ -90,6 +93,11 @@ final class DirectoryInode extends Inode {
         seen.putAll(durable);
         // Every file once. A file may have two names if a rename between two directories was torn.
         seen.values().forEach(node -> node.crash(survivors));
+    }
+
+    @Override
+    boolean isInUse() {
+        return seen.values().stream().anyMatch(Inode::isInUse);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftkit.testkit.files;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.util.ArrayList;
@@ -77,6 +78,21 @@ final class FileInode extends Inode {
             throw new OverlappingFileLockException();
         }
         locks.add(lock);
+    }
+
+    /** On Windows, throws if a lock of another channel excludes this access. */
+    void checkUnlocked(FileChannel channel, long offset, int count, boolean isWrite) throws IOException {
+        if (device().isLikeWindows()
+                && locks.stream()
+                        .filter(lock -> lock.isValid() && lock.overlaps(offset, count))
+                        .anyMatch(lock -> lock.isShared() ? isWrite : !channel.equals(lock.channel()))) {
+            throw new IOException("another channel has locked a part of the file");
+        }
+    }
+
+    @Override
+    boolean isInUse() {
+        return device().openFiles().contains(this);
     }
 
     @Override

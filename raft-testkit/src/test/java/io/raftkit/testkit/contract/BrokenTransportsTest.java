@@ -361,6 +361,6 @@ class BrokenTransportsTest {
     void oneThatKeepsItsPromisesPasses() {
         ContractRun run = ContractRun.of(Honest.class);
         assertThat(run.failures()).isEmpty();
-        assertThat(run.passed()).isEqualTo(15);
+        assertThat(run.passed()).isEqualTo(18);
     }
 }

@@ -1,9 +1,11 @@
 package io.raftkit.testkit.contract;
 
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
@@ -28,9 +30,17 @@ record ContractRun(int passed, List<Failure> failures) {
 
     /** Runs all checks that {@code contract} inherits; it is a class that JUnit could run, wherever it is nested. */
     static ContractRun of(Class<?> contract) {
-        LauncherDiscoveryRequest request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(selectClass(contract))
-                .build();
+        return of(selectClass(contract));
+    }
+
+    /** Runs one of the checks. */
+    static ContractRun of(Class<?> contract, String check) {
+        return of(selectMethod(contract, check));
+    }
+
+    private static ContractRun of(DiscoverySelector checks) {
+        LauncherDiscoveryRequest request =
+                LauncherDiscoveryRequestBuilder.request().selectors(checks).build();
         Results results = new Results();
         LauncherFactory.create().execute(request, results);
         return new ContractRun(results.passed, List.copyOf(results.failures));

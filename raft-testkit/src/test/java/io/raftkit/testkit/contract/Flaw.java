@@ -57,6 +57,18 @@ enum Flaw {
     LOSES_WHAT_WAITS_WHEN_IT_IS_CLOSED(
             "closingMakesWhatWasWrittenDurableAlthoughTheDiskLoopNeverRan",
             "after closing and opening: an acknowledged"),
+    SYNCS_WITHIN_WRITE("writeAndResetDoNotWaitForTheDisk", "must not wait for the disk"),
+    CLOSES_WITHOUT_SYNC("queuedWritesSurviveAPowerFailureAfterClose", "and a power failure: an acknowledged"),
+    LEAVES_A_FILE_OPEN("aClosedStoreHasNoOpenFiles", "open files after close()"),
+    LEAVES_A_FILE_OPEN_IF_IT_REFUSES("aClosedStoreHasNoOpenFiles", "open files after a recover() that failed"),
+    DELETES_A_DAMAGED_LOG("aDamagedLogThatIsRefusedStaysAsItIs", "the store then stays as it is"),
+    NAMES_NO_REASON_FOR_A_FAILED_SYNC(
+            "afterASyncThatFailedNothingIsEverReportedDurable", "writes fail with a StorageException"),
+    RESETS_AFTER_CLOSE("aClosedStoreTakesNoMoreWrites", "a reset of a closed store"),
+    READS_FROM_ITS_FIRST_ENTRY("compactionNeverDropsWhatFollows", "returns entry 1 or nothing"),
+    SKIPS_AN_ENTRY_BEHIND_THE_STATE("aStoreOpensBehindAStateOnDisk", "later entries"),
+    SAYS_IT_IS_NOT_DURABLE("aStoreThatKeepsFilesSaysThatItIsDurable", "behind snapshots in memory"),
+    IS_DURABLE_ONLY_WHILE_OPEN("aStoreAlwaysGivesTheSameAnswerWhetherItIsDurable", "isDurable() never changes"),
 
     /** None: everything must pass. */
     NONE("", "");

@@ -44,6 +44,7 @@ final class FlawedLog implements BlockingLog {
     private HardState hardState = HardState.INITIAL;
     private String identity = "";
     private boolean deaf;
+    private boolean syncs = true;
     private @Nullable HardState late;
     private @Nullable FileChannel lock;
     private @Nullable RecordFile records;
@@ -57,6 +58,11 @@ final class FlawedLog implements BlockingLog {
     /** From now on nothing is written. */
     void deafen() {
         deaf = true;
+    }
+
+    /** From now on, writes reach only the operating system. */
+    void stopSyncing() {
+        syncs = false;
     }
 
     private boolean has(Flaw one) {
@@ -311,7 +317,7 @@ final class FlawedLog implements BlockingLog {
     @Override
     public void sync() throws IOException {
         writeLateHardState();
-        if (!deaf) {
+        if (!deaf && syncs) {
             open().sync();
         }
     }

@@ -1,12 +1,17 @@
 package io.raftkit.testkit.contract;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.DiskListener;
+import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,10 +24,14 @@ import org.jspecify.annotations.Nullable;
 /** A store that keeps all promises but one. */
 final class FlawedStore implements LogStore {
     private final Flaw flaw;
+    private final Path directory;
     private final FlawedLog log;
     private final BlockingLogStore store;
     private final Map<Long, LogEntry> remembered = new HashMap<>();
     private @Nullable CompletableFuture<Void> heldBack;
+    private @Nullable EventLoop disk;
+    private long base;
+    private long stateIndex;
     private long durable;
     private boolean failed;
     private boolean closed;
@@ -30,6 +39,7 @@ final class FlawedStore implements LogStore {
 
     FlawedStore(Path directory, Flaw flaw) {
         this.flaw = flaw;
+        this.directory = directory;
         this.log = new FlawedLog(directory, flaw);
         this.store = new BlockingLogStore(log);
     }
@@ -37,7 +47,44 @@ final class FlawedStore implements LogStore {
     @Override
     public RecoveredLog recover(Context context) {
         listener = context.listener();
-        return store.recover(context);
+        stateIndex = context.stateIndex();
+        disk = context.disk();
+        if (flaw == Flaw.LEAVES_A_FILE_OPEN) {
+            leakAFile();
+        }
+        try {
+            RecoveredLog recovered = store.recover(context);
+            base = recovered.base().index();
+            return recovered;
+        } catch (StorageException refused) {
+            if (flaw == Flaw.LEAVES_A_FILE_OPEN_IF_IT_REFUSES) {
+                leakAFile();
+            } else if (flaw == Flaw.DELETES_A_DAMAGED_LOG) {
+                deleteTheLog();
+            }
+            throw refused;
+        }
+    }
+
+    private void leakAFile() {
+        try {
+            var unused = Files.newOutputStream(directory.resolve("leaked"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void deleteTheLog() {
+        try {
+            Files.delete(directory.resolve("log"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public boolean isDurable() {
+        return flaw != Flaw.SAYS_IT_IS_NOT_DURABLE && (flaw != Flaw.IS_DURABLE_ONLY_WHILE_OPEN || !closed);
     }
 
     @Override
@@ -51,7 +98,11 @@ final class FlawedStore implements LogStore {
             return new CompletableFuture<>();
         }
         try {
-            return told(store.write(write), write.entries());
+            CompletionStage<Void> stage = told(store.write(write), write.entries());
+            if (flaw == Flaw.SYNCS_WITHIN_WRITE && disk instanceof ManualEventLoop loop) {
+                loop.runAll();
+            }
+            return stage;
         } catch (IllegalArgumentException e) {
             if (flaw == Flaw.LEAVES_GAPS) {
                 return CompletableFuture.completedStage(null);
@@ -69,7 +120,8 @@ final class FlawedStore implements LogStore {
             }
             if (failure != null && (flaw != Flaw.FORGETS_ITS_FAILURE || !failed)) {
                 failed = true;
-                told.completeExceptionally(failure);
+                told.completeExceptionally(
+                        flaw == Flaw.NAMES_NO_REASON_FOR_A_FAILED_SYNC ? new IllegalStateException("no") : failure);
                 return;
             }
             durable = entries.isEmpty()
@@ -99,6 +151,9 @@ final class FlawedStore implements LogStore {
 
     @Override
     public CompletionStage<Void> reset(LogId lastIncluded) {
+        if (flaw == Flaw.RESETS_AFTER_CLOSE && closed) {
+            return CompletableFuture.completedStage(null);
+        }
         return told(store.reset(lastIncluded), List.of());
     }
 
@@ -112,6 +167,10 @@ final class FlawedStore implements LogStore {
                     LogEntry first = remembered.putIfAbsent(entry.index(), entry);
                     return first == null ? entry : first;
                 });
+            case READS_FROM_ITS_FIRST_ENTRY ->
+                found.addAll(after < base ? store.read(base, upTo, maxBytes) : List.of());
+            case SKIPS_AN_ENTRY_BEHIND_THE_STATE ->
+                found.removeIf(entry -> stateIndex > 0 && entry.index() <= stateIndex + 1);
             case READS_PAST_THE_RANGE -> found.addAll(store.read(after + found.size(), upTo + 1, 1));
             case READS_NOTHING_BIGGER_THAN_ASKED -> found.removeIf(entry -> entry.sizeBytes() > maxBytes);
             default -> {}
@@ -129,6 +188,8 @@ final class FlawedStore implements LogStore {
         closed = true;
         if (flaw == Flaw.LOSES_WHAT_WAITS_WHEN_IT_IS_CLOSED) {
             log.deafen();
+        } else if (flaw == Flaw.CLOSES_WITHOUT_SYNC) {
+            log.stopSyncing();
         }
         store.close();
     }

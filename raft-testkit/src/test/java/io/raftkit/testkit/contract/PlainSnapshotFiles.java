@@ -1,17 +1,22 @@
 package io.raftkit.testkit.contract;
 
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.LogId;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.DirectoryLock;
+import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -39,6 +44,7 @@ class PlainSnapshotFiles implements SnapshotStore {
     final List<FileWriter> writers = new ArrayList<>();
 
     private int attempts;
+    private @Nullable DirectoryLock lock;
 
     record Content(Snapshot snapshot, Bytes state) {}
 
@@ -48,11 +54,39 @@ class PlainSnapshotFiles implements SnapshotStore {
         syncDirectory(directory);
     }
 
+    @Override
+    public synchronized void claim(GroupId group, NodeId node) throws IOException {
+        lock();
+        checkOwner(owner(group, node));
+    }
+
+    void lock() throws IOException {
+        lock = DirectoryLock.take(directory.resolve("lock"));
+    }
+
+    void unlock() throws IOException {
+        if (lock != null) {
+            lock.close();
+        }
+    }
+
+    String owner(GroupId group, NodeId node) {
+        return group + "-" + node;
+    }
+
+    /** The owner is the name of an empty file. */
+    void checkOwner(String owner) throws IOException {
+        Path own = directory.resolve(owner + ".owner");
+        if (!named(".owner").stream().allMatch(own::equals)) {
+            throw new StorageException(directory + " belongs to another node");
+        }
+        Files.write(own, new byte[0]);
+        syncDirectory(directory);
+    }
+
     void syncDirectory(@Nullable Path changed) throws IOException {
         if (changed != null) {
-            try (FileChannel channel = FileChannel.open(changed, READ)) {
-                channel.force(true);
-            }
+            DurableFiles.syncDirectory(changed);
         }
     }
 
@@ -180,6 +214,11 @@ class PlainSnapshotFiles implements SnapshotStore {
     @Override
     public synchronized void close() {
         List.copyOf(writers).forEach(FileWriter::close);
+        try {
+            unlock();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     OutputStream writeTo(Path file) throws IOException {

@@ -77,6 +77,11 @@ class NettyTransportContractIT extends TransportContract {
     }
 
     @Override
+    protected boolean triesHintedAddresses() {
+        return true;
+    }
+
+    @Override
     protected boolean tellsThatAPeerHasClosed() {
         return true;
     }

@@ -1,0 +1,172 @@
+package io.raftkit.testkit.contract;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.spi.SnapshotStore;
+import java.io.IOException;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The part of {@link SnapshotStoreContract} about the start of a node: it claims the store, and keeps others out. */
+abstract class ClaimingContract extends RunnerCheck {
+    static final NodeId SELF = NodeId.of("n1");
+
+    private static final Guarantee CLAIMS =
+            new Guarantee("a node can claim a new store, and its own again after it was closed");
+    private static final Guarantee CONSTANT = new Guarantee("isDurable() never changes");
+    private static final Guarantee EXCLUSIVE = new Guarantee(
+            "claim() throws a StorageException while another node uses the store, unless each has a place of its own");
+    private static final Guarantee OWNED = new Guarantee("claim() throws a StorageException if the store has the "
+            + "snapshots of another node or group, unless each has a place of its own");
+    private static final Guarantee UNHARMED =
+            new Guarantee("the claim of another node leaves the snapshots as they are");
+
+    /** The store that the test uses, claimed by {@link #SELF}. */
+    SnapshotStore opened;
+
+    abstract SnapshotStore open() throws IOException;
+
+    /** Claims a store for {@link #SELF}, and closes it if that fails, as a node does. */
+    static SnapshotStore claimed(SnapshotStore store) throws IOException {
+        try {
+            store.claim(GroupId.DEFAULT, SELF);
+            return store;
+        } catch (IOException | RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    @BeforeEach
+    final void begin() throws IOException {
+        opened = open();
+        try {
+            opened.claim(GroupId.DEFAULT, SELF);
+        } catch (IOException | RuntimeException e) {
+            throw CLAIMS.violated("claim() fails (the contract calls it, so open() must not)", e);
+        }
+    }
+
+    @AfterEach
+    final void end() {
+        opened.close();
+    }
+
+    final void reopen() throws IOException {
+        opened.close();
+        begin();
+    }
+
+    @Test
+    void aStoreAlwaysGivesTheSameAnswerWhetherItIsDurable() throws IOException {
+        boolean whileOpen = opened.isDurable();
+        opened.close();
+        boolean afterClose = opened.isDurable();
+        opened = open();
+        boolean beforeClaim = opened.isDurable();
+        CONSTANT.check(
+                beforeClaim == whileOpen && afterClose == whileOpen,
+                "It is " + beforeClaim + " before claim(), " + whileOpen + " after it, and " + afterClose
+                        + " after close()");
+    }
+
+    @Test
+    void twoRunningNodesDoNotShareAPlace() throws IOException {
+        assumeAPlaceOutsideTheStore();
+        for (int attempt = 1; attempt <= 2; attempt++) { // closing the refused store must not free the place
+            Optional<SnapshotStore> other = claimedBy(EXCLUSIVE, GroupId.DEFAULT, NodeId.of("n2"));
+            if (other.isPresent()) {
+                ExpectedSnapshot own = ExpectedSnapshot.take(opened, 10, 100);
+                checkSeparate(EXCLUSIVE, other.get(), "n2, at attempt " + attempt + ",");
+                checkUnharmed(own);
+                return;
+            }
+        }
+        checkUnharmed(ExpectedSnapshot.take(opened, 10, 100));
+    }
+
+    @Test
+    void theSnapshotsOfAnotherNodeOrGroupAreRefused() throws IOException {
+        assumeAPlaceOutsideTheStore();
+        checkStrangersAreRefused(ExpectedSnapshot.take(opened, 10, 100));
+    }
+
+    /** A received snapshot belongs to the node that received it, although another one took it. */
+    @Test
+    void theReceivedSnapshotsOfAnotherNodeOrGroupAreRefused() throws IOException {
+        assumeAPlaceOutsideTheStore();
+        ExpectedSnapshot sent = ExpectedSnapshot.expected(10, 100);
+        try (SnapshotStore.Partial partial = opened.receive(sent.snapshot())) {
+            partial.append(sent.state());
+            partial.commit();
+        }
+        checkStrangersAreRefused(sent);
+    }
+
+    private void checkStrangersAreRefused(ExpectedSnapshot own) throws IOException {
+        opened.close();
+        Optional<SnapshotStore> ofNode = claimedBy(OWNED, GroupId.DEFAULT, NodeId.of("n2"));
+        if (ofNode.isPresent()) {
+            checkSeparate(OWNED, ofNode.get(), "n2");
+        }
+        Optional<SnapshotStore> ofGroup = claimedBy(OWNED, GroupId.of("other"), SELF);
+        if (ofGroup.isPresent()) {
+            checkSeparate(OWNED, ofGroup.get(), "n1 of another group");
+        }
+        begin();
+        checkUnharmed(own);
+    }
+
+    /** Two nodes cannot come upon the same heap object by a wrong setting, as they can upon a directory or a table. */
+    private void assumeAPlaceOutsideTheStore() throws IOException {
+        assumeTrue(opened.isDurable(), "the snapshots are in memory");
+        SnapshotStore first = opened;
+        reopen();
+        assumeTrue(opened != first, "the snapshots are in the store object itself");
+    }
+
+    /** A store that another node has claimed; empty if it was refused. */
+    final Optional<SnapshotStore> claimedBy(Guarantee guarantee, GroupId group, NodeId node) {
+        SnapshotStore store;
+        try {
+            store = open();
+        } catch (IOException | RuntimeException refusedEvenEarlier) {
+            return Optional.empty();
+        }
+        try {
+            store.claim(group, node);
+            return Optional.of(store);
+        } catch (StorageException refused) {
+            store.close();
+            return Optional.empty();
+        } catch (IOException | RuntimeException e) {
+            store.close();
+            throw guarantee.violated("claim() throws another exception", e);
+        }
+    }
+
+    /** A store may accept every node, if it keeps their snapshots apart: for example, by a prefix of its keys. */
+    private static void checkSeparate(Guarantee guarantee, SnapshotStore other, String who) throws IOException {
+        try (other) {
+            guarantee.check(
+                    other.latest().isEmpty(),
+                    who + " has claimed the store of n1, and finds its snapshot " + other.latest()
+                            + ". A store in memory says so by isDurable()");
+            for (int index = 20; index <= 40; index += 10) {
+                ExpectedSnapshot.take(other, index, 10);
+            }
+        }
+    }
+
+    private void checkUnharmed(ExpectedSnapshot own) throws IOException {
+        UNHARMED.check(
+                opened.latest().equals(Optional.of(own.snapshot())),
+                "Expected " + own + " as the latest, found " + opened.latest());
+        own.checkReadable(UNHARMED, opened);
+    }
+}
