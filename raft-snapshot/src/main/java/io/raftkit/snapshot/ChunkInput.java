@@ -47,6 +47,10 @@ final class ChunkInput extends InputStream {
         }
     }
 
+    Path file() {
+        return file;
+    }
+
     @Override
     public int read() throws IOException {
         return isAtEnd() ? -1 : Byte.toUnsignedInt(state.get());

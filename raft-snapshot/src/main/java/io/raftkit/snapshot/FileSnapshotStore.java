@@ -13,6 +13,7 @@ import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -282,14 +283,18 @@ public final class FileSnapshotStore implements SnapshotStore {
      */
     @Override
     public synchronized void close() {
-        for (AutoCloseable each : List.copyOf(inUse)) {
+        closeAll(List.copyOf(inUse));
+        release();
+    }
+
+    private static void closeAll(List<AutoCloseable> opened) {
+        for (AutoCloseable each : opened) {
             try {
                 each.close();
             } catch (Exception e) {
                 LOG.warn("Closing {} failed", each, e);
             }
         }
-        release();
     }
 
     private void prepare() throws IOException {
@@ -354,12 +359,29 @@ public final class FileSnapshotStore implements SnapshotStore {
         }
         boolean wasSynced = isSynced;
         isSynced = false;
-        Files.move(temporary, file, ATOMIC_MOVE);
+        rename(temporary, file);
         damaged.remove(file);
         inspected.remove(file);
         files.sync();
         isSynced = wasSynced;
         deleteOlder();
+    }
+
+    /** Windows does not replace a file that is open. Its streams then fail, as for a snapshot that was deleted. */
+    private void rename(Path temporary, Path file) throws IOException {
+        try {
+            Files.move(temporary, file, ATOMIC_MOVE);
+        } catch (FileSystemException e) {
+            List<AutoCloseable> streams = inUse.stream()
+                    .filter(each ->
+                            each instanceof ChunkInput input && input.file().equals(file))
+                    .toList();
+            if (streams.isEmpty()) {
+                throw e;
+            }
+            closeAll(streams);
+            Files.move(temporary, file, ATOMIC_MOVE);
+        }
     }
 
     /** Damaged snapshots do not count: they must not displace an intact one that would replace them. */
@@ -368,15 +390,24 @@ public final class FileSnapshotStore implements SnapshotStore {
         try {
             for (Path file : files.newestFirst()) {
                 if (kept == keep) {
-                    Files.deleteIfExists(file);
-                    damaged.remove(file);
-                    inspected.remove(file);
+                    delete(file);
                 } else if (intact(file).isPresent()) {
                     kept++;
                 }
             }
         } catch (IOException e) {
             LOG.warn("The new snapshot is durable, but older ones could not be deleted: {}", e.toString());
+        }
+    }
+
+    /** Windows may keep a file while it is read. That must not keep the older ones, too. */
+    private void delete(Path file) {
+        try {
+            Files.deleteIfExists(file);
+            damaged.remove(file);
+            inspected.remove(file);
+        } catch (IOException e) {
+            LOG.warn("{} could not be deleted; the next snapshot will delete it: {}", file, e.toString());
         }
     }
 

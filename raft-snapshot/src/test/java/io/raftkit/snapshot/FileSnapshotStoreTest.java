@@ -183,7 +183,9 @@ class FileSnapshotStoreTest {
     @Test
     void unwritableDirectoryIsRefusedWithOneLine() throws IOException {
         Files.createDirectories(directory);
-        assumeThat(directory.toFile().setWritable(false)).isTrue();
+        assumeThat(directory.toFile().setWritable(false))
+                .as("needs POSIX permissions")
+                .isTrue();
         assumeThat(Files.isWritable(directory)).as("is root").isFalse();
         assertThatThrownBy(() -> store.begin(metadata(1)))
                 .isInstanceOf(IOException.class)

@@ -54,7 +54,10 @@ final class ReadAhead implements AutoCloseable {
         }
     }
 
-    private void read(Path file, ByteBuffer piece) throws IOException {
+    private synchronized void read(Path file, ByteBuffer piece) throws IOException {
+        if (closed) {
+            return;
+        }
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             int count = 0;
             while (count >= 0 && !closed) {
@@ -68,10 +71,12 @@ final class ReadAhead implements AutoCloseable {
         ahead.release();
     }
 
-    /** Stops reading. */
+    /** Stops reading, and waits until the file is closed: Windows may refuse to rename or delete an open one. */
     @Override
     public void close() {
         closed = true;
-        ahead.release(files.size());
+        synchronized (this) {
+            ahead.release(files.size());
+        }
     }
 }

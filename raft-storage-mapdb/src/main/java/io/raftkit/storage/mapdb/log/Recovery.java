@@ -235,8 +235,10 @@ final class Recovery {
             return;
         }
         if (!isSealed) { // its name is durable before the seal is written
+            active.volume().close(); // Windows may refuse to rename an open file
             directory.publish(active.path(), directory.newSegment());
             directory.publish(directory.newSegment(), active.path());
+            active.reopened(files.open(active.path(), false, active.header().size()));
         }
         seal(opened.get(opened.size() - 2), last);
     }

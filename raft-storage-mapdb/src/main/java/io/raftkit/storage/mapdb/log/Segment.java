@@ -4,6 +4,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.volume.Volume;
@@ -17,8 +18,12 @@ import org.mapdb.volume.Volume;
 final class Segment {
     private final Path path;
     private final SegmentHeader header;
-    private final Volume volume;
     private final AtomicInteger users = new AtomicInteger(1);
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** Replaced only during recovery, before there are readers. */
+    private Volume volume;
+
     private SparseIndex index = new SparseIndex();
     private LogId floor;
 
@@ -47,6 +52,11 @@ final class Segment {
 
     Volume volume() {
         return volume;
+    }
+
+    /** Continues with {@code opened}, after recovery has closed the previous volume to rename the file. */
+    void reopened(Volume opened) {
+        volume = opened;
     }
 
     SparseIndex index() {
@@ -117,8 +127,17 @@ final class Segment {
 
     void release() {
         if (users.decrementAndGet() == 0) {
-            volume.close();
+            try {
+                volume.close();
+            } finally {
+                closed.complete(null);
+            }
         }
+    }
+
+    /** Waits for the last reader of a retired segment, which reads one piece at most. */
+    void awaitClosed() {
+        closed.join();
     }
 
     /** The segment is no longer part of the log, and its file will be deleted. */

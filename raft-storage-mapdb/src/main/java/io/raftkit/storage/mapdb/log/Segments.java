@@ -5,6 +5,8 @@ import io.raftkit.model.LogId;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.format.Batch;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -119,9 +121,22 @@ final class Segments {
     boolean deleteOldest(long index, StoreDirectory directory) throws IOException {
         Optional<Segment> oldest = retireOldest(index);
         if (oldest.isPresent()) {
-            directory.delete(oldest.get().path());
+            delete(oldest.get(), directory);
         }
         return oldest.isPresent();
+    }
+
+    /** Windows may refuse to delete a file while it is read. Other systems need not wait for the reader. */
+    private static void delete(Segment retired, StoreDirectory directory) throws IOException {
+        try {
+            directory.delete(retired.path());
+        } catch (FileSystemException e) {
+            if (!Files.exists(retired.path())) {
+                throw e; // the sync has failed
+            }
+            retired.awaitClosed();
+            directory.delete(retired.path());
+        }
     }
 
     /** The newest segment that is still to be read, unless it is {@link #lost}. */
