@@ -1,4 +1,4 @@
-/** An example of your own log store: a log in one file. */
+/** Examples of your own stores: a log in one file, and snapshots in a directory. */
 @NullMarked
 package io.raftkit.examples.filelog;
 

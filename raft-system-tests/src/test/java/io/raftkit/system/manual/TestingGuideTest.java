@@ -15,7 +15,7 @@ class TestingGuideTest {
     @CsvSource({
         "TESTING.md, raft-examples/src/test/java/io/raftkit/examples/quickstart/CounterTest.java",
         "TESTING.md, raft-examples/src/test/java/io/raftkit/examples/quickstart/CounterClusterIT.java",
-        "ADAPTERS.md, raft-snapshot/src/test/java/io/raftkit/snapshot/FileSnapshotStoreContractTest.java",
+        "ADAPTERS.md, raft-examples/src/test/java/io/raftkit/examples/filelog/FileSnapshotsTest.java",
         "ADAPTERS.md, raft-testkit/src/test/java/io/raftkit/testkit/contract/OverMemory.java",
     })
     void exampleInTheGuideEqualsTheCompiledOne(String page, String file) throws IOException {
