@@ -18,6 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * TakeoverTest} checks the gaps, in virtual time.
  */
 @Tag("full")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs kill -STOP")
 class FencedFileIT {
     private static final Duration TIME =
             Duration.parse("PT" + System.getProperty("raftkit.fenced", "20s").toUpperCase(Locale.ROOT));

@@ -16,6 +16,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With other processes, because the operating system drops a lock only for them. */
@@ -50,6 +52,7 @@ class DirectoryLockIT {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX locks, which a copy of the file releases")
     void afterABackupInThisProcessTheNextRenewalTakesTheLockAgain() throws IOException {
         try (DirectoryLock lock = DirectoryLock.take(file)) {
             Files.copy(file, parent.resolve("backup"));
@@ -59,6 +62,7 @@ class DirectoryLockIT {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX locks, which a copy of the file releases")
     void theFormerOwnerIsToldThatAnotherProcessHasTakenTheDirectory() throws IOException {
         try (DirectoryLock lock = DirectoryLock.take(file)) {
             Files.copy(file, parent.resolve("backup"));

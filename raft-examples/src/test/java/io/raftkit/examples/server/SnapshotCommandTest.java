@@ -81,7 +81,8 @@ class SnapshotCommandTest {
 
     @Test
     void onlyTheOwnerCanReadLogSnapshotsAndBackups() throws IOException {
-        assumeTrue(directory.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        assumeTrue(
+                directory.getFileSystem().supportedFileAttributeViews().contains("posix"), "needs POSIX permissions");
         Path backup = directory.resolve("backup.raft");
         run("export", "--data", serverWithSnapshots().toString(), "--file", backup.toString());
         HostPort address = new HostPort(HostPort.LOOPBACK, 6001);

@@ -14,9 +14,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process loses the lock of its log when anything in it closes another channel of {@code raft.lock}. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX locks, which a copy of the file releases")
 class LostLockIT {
     @TempDir
     Path parent;

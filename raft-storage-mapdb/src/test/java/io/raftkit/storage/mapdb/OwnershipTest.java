@@ -95,7 +95,7 @@ class OwnershipTest {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX)
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs /proc")
     void aDirectoryThatCannotBeWrittenIsRefused() {
         // Even root cannot create a directory there.
         MapDbLogStore store = MapDbLogStore.open(Path.of("/proc/raftkit/n1"));

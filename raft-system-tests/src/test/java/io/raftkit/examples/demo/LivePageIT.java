@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,9 +28,7 @@ class LivePageIT {
     @TempDir
     private Path directory;
 
-    private Process demo = new ProcessBuilder("true").start();
-
-    LivePageIT() throws IOException {}
+    private @Nullable Process demo;
 
     @BeforeEach
     void startDemo() throws IOException {
@@ -48,8 +47,10 @@ class LivePageIT {
 
     @AfterEach
     void stopDemo() throws InterruptedException {
-        demo.destroy();
-        demo.waitFor();
+        if (demo != null) {
+            demo.destroy();
+            demo.waitFor();
+        }
     }
 
     private String url() {

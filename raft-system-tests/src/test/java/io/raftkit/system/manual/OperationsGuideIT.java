@@ -15,11 +15,14 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs all commands of docs/OPERATIONS.md in one shell, with other ports. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("full")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash and kill")
 class OperationsGuideIT {
     private static final Pattern COMMANDS = Pattern.compile("(?s)```bash\n(.*?)```");
 

@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs in a process of its own, which reads host names from a file.
  */
 @Timeout(1800)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "needs 127.0.0.2 and 127.0.0.3")
 class MovedAddressIT {
     private static final String NAME = "moving.test";
 

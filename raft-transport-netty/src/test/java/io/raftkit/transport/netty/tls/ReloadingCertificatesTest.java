@@ -184,7 +184,8 @@ class ReloadingCertificatesTest {
 
     @Test
     void aKeyThatEveryUserCanReadIsReportedUntilItIsPrivate() throws IOException {
-        assumeTrue(directory.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        assumeTrue(
+                directory.getFileSystem().supportedFileAttributeViews().contains("posix"), "needs POSIX permissions");
         AUTHORITY.options(directory, AUTHORITY.of("n1"));
         Path key = directory.resolve("node.key");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
