@@ -3,6 +3,7 @@ package io.raftkit.testkit.simulation.fault;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
@@ -77,9 +78,11 @@ final class ConfigurationGenerator {
 
     /**
      * Creates a member from a node outside of the cluster. Administrators name the incarnation of the disk mostly for
-     * nodes that have been members before.
+     * nodes that have been members before. They also install the newest version, whose feature level the cluster may
+     * have begun to use without this node.
      */
     Member recruit(SimulatedNode node, Suffrage suffrage) {
+        node.newestFeatures(Levels.NEWEST);
         boolean isNamed = hasData(node) ? random.nextInt(4) > 0 : random.nextInt(4) == 0;
         Endpoint endpoint = cluster.bootstrap().endpoint(node.id());
         Member member = Member.joining(endpoint, suffrage);
