@@ -20,6 +20,8 @@ final class DeliveryChecks {
     static final Guarantee TRUE_RECEIVER =
             new Guarantee("a message is delivered only to the server that it was sent to");
     static final Guarantee CLOSED = new Guarantee("nothing is delivered after close has returned");
+    static final Guarantee SURVIVES =
+            new Guarantee("failed is not called for a lost connection, a dropped message, or close");
     static final Guarantee HINT = new Guarantee("a server is never reported to itself as disconnected");
 
     private final Map<Delivery, Integer> sent = new HashMap<>();
@@ -80,6 +82,10 @@ final class DeliveryChecks {
         if (peer.equals(server.id())) {
             breaches.add(HINT.violated(server.id() + " was notified that it is disconnected from itself"));
         }
+    }
+
+    synchronized void failed(TransportPeer server, Throwable cause) {
+        breaches.add(SURVIVES.violated("It would have stopped " + server.id(), cause));
     }
 
     synchronized boolean hasArrived(Delivery delivery) {

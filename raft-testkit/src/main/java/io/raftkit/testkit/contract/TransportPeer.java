@@ -54,6 +54,11 @@ final class TransportPeer implements AutoCloseable {
                         deliveries.disconnected(TransportPeer.this, peer);
                         lost.add(peer);
                     }
+
+                    @Override
+                    public void failed(Throwable cause) {
+                        deliveries.failed(TransportPeer.this, cause);
+                    }
                 });
         transport.hint(hints);
         return this;

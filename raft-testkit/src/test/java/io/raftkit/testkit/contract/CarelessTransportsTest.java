@@ -168,6 +168,19 @@ class CarelessTransportsTest {
         }
     }
 
+    /** Stops its node when another one has stopped. */
+    static final class FailsWithAConnection extends OverMemory {
+        @Override
+        protected Transport create(Endpoint self) {
+            return new ForwardingTransport(super.create(self)) {
+                @Override
+                void disconnected(Receiver receiver, NodeId peer) {
+                    receiver.failed(new IllegalStateException("connection reset"));
+                }
+            };
+        }
+    }
+
     /** Is correct: needs the calls that a node makes, in their order. */
     static final class ReliesOnTheOrderOfCalls extends OverMemory {
         @Override
@@ -203,6 +216,8 @@ class CarelessTransportsTest {
 
     static Stream<Arguments> brokenOnes() {
         return Stream.of(
+                Arguments.of(
+                        FailsWithAConnection.class, "aServerThatIsStartedAgainIsReachedAgain", "failed is not called"),
                 Arguments.of(KeepsTheFirstAddress.class, "aServerIsReachedAtItsNewAddress", "replaces the address"),
                 Arguments.of(IgnoresHints.class, "serversThatHaveAllMovedAreFoundByHints", "given to hint"),
                 Arguments.of(ClosesInTheBackground.class, "closeWaitsForARunningDelivery", "close waits until"),
