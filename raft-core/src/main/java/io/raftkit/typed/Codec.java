@@ -70,6 +70,7 @@ public interface Codec<T> {
      * Reads a command that was appended below feature level 2. It must accept and refuse exactly the bytes that this
      * codec did in releases of RaftKit without that level, and give the same values: a command that was refused then
      * must not count in a replay. Only a codec whose {@link #decode} has changed since needs to override it.
+     * It also reads the queries and results that the other methods refuse.
      *
      * @throws IllegalArgumentException if the bytes do not encode such a value
      */

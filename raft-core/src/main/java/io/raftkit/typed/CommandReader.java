@@ -66,9 +66,10 @@ final class CommandReader<C> {
         } catch (IllegalArgumentException e) {
             String remedy = isEarlier
                     ? "An earlier version wrote it: start this node with a version that still reads it"
-                    : "Start this node with a version that reads it. If you have removed the field, declare a higher"
-                            + " applicationVersion; if it is new, upgrade this node, and mark new fields and types with"
-                            + " @Since";
+                    : "If the field or type is new, upgrade this node, which then goes on; nothing is lost. To avoid"
+                            + " this, mark new fields and types with @Since, or let Codec.check return their version:"
+                            + " neither a lenient mapper nor a test of applicationVersion() in apply is enough. If you"
+                            + " have removed the field, declare a higher applicationVersion";
             throw new StateMachineException(
                     "entry " + entry(context) + " has a command that counts on other nodes, but this version of the"
                             + " application cannot read it: " + e.getMessage() + ". " + remedy,

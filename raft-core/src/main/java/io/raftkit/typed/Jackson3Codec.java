@@ -15,7 +15,7 @@ public final class Jackson3Codec {
      * A codec for a record, a sealed interface of records, or a simple type such as {@code Long}. It adds what the
      * mapper lacks to a copy.
      *
-     * @throws IllegalArgumentException if values of the type could not be read back; the message names the field
+     * @throws IllegalArgumentException if values of the type could never be read; the message names the field
      */
     public static <T> Codec<T> of(Class<T> type, ObjectMapper mapper) {
         return MappedCodec.custom(type, Jackson3Mapper.of(mapper));

@@ -16,6 +16,8 @@ import java.lang.reflect.Type;
  * <p>Fields may be records, sealed interfaces, enums, primitives, strings, {@link Bytes}, values of {@code java.time},
  * optionals, arrays, collections, maps, and other classes that Jackson can read. Sets and maps keep their order. A
  * missing field is null, an empty optional, 0 or false. Objects and arrays nest at most 100 deep.
+ *
+ * <p>Reflection over this class needs Jackson 2, so with only Jackson 3, do not make it a bean of Spring.
  */
 public final class JsonCodec<T> implements Codec<T> {
     // This class must load and its callers must compile with either Jackson alone. So it uses no Jackson class but for
@@ -30,7 +32,7 @@ public final class JsonCodec<T> implements Codec<T> {
      * A codec for a record, a sealed interface of records, or a simple type such as {@code Long}. It uses Jackson 2 if
      * that is on the class path, and otherwise Jackson 3, with the same format.
      *
-     * @throws IllegalArgumentException if values of the type could not be read back; the message names the field
+     * @throws IllegalArgumentException if values of the type could never be read; the message names the field
      * @throws IllegalStateException if Jackson is missing
      */
     public static <T> JsonCodec<T> of(Class<T> type) {
@@ -46,7 +48,7 @@ public final class JsonCodec<T> implements Codec<T> {
      * A codec with your own mapper of Jackson 2; for Jackson 3, see {@link Jackson3Codec}. Configure the mapper first.
      * The codec does not change it, but adds what it lacks to a copy.
      *
-     * @throws IllegalArgumentException if values of the type could not be read back; the message names the field
+     * @throws IllegalArgumentException if values of the type could never be read; the message names the field
      */
     public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
         return new JsonCodec<>(MappedCodec.custom(type, Jackson2Mapper.of(mapper)));

@@ -8,6 +8,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The commands, queries and results of an application as bytes, for the state machine and its clients alike.
@@ -63,6 +64,23 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
      */
     public R result(Bytes answer) {
         // The command has been applied, so a field that a later version has added to its result is no reason to fail.
-        return results.decodeEarlier(Answers.result(answer));
+        return decodeOrLegacy(results, results::decodeEarlier, Answers.result(answer));
+    }
+
+    Q query(Bytes encoded) {
+        return decodeOrLegacy(queries, queries::decode, encoded);
+    }
+
+    /** Queries and results cannot make replicas differ, so a codec stays as lenient with them as it has ever been. */
+    private static <T> T decodeOrLegacy(Codec<T> codec, Function<Bytes, T> decode, Bytes encoded) {
+        try {
+            return decode.apply(encoded);
+        } catch (IllegalArgumentException refusal) {
+            try {
+                return codec.decodeLegacy(encoded);
+            } catch (IllegalArgumentException unused) {
+                throw refusal;
+            }
+        }
     }
 }

@@ -58,7 +58,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine {
 
     @Override
     public Bytes query(Bytes query) {
-        Q value = commands.exclusively(() -> protocol.queries().decode(query)); // it may be the same codec
+        Q value = commands.exclusively(() -> protocol.query(query)); // it may be the same codec
         return Answers.done(protocol.results().encode(machine.query(value)));
     }
 

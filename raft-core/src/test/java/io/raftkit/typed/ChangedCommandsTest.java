@@ -177,6 +177,8 @@ class ChangedCommandsTest {
         propose("n3", CARELESS, new Careless.Deposit(5, 1L));
 
         assertStopped(cluster.node("n1"), "bonus");
+        assertThat(cluster.node("n1").failure().orElseThrow())
+                .hasMessageContainingAll("upgrade this node", "@Since", "lenient mapper");
         restart("n1", CARELESS, 2);
         assertAllHave(106);
     }

@@ -3,12 +3,18 @@ package io.raftkit.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -21,6 +27,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** JSON beside nodes, clients and logs from before feature level 2, which used a mapper without additions. */
 class JsonLegacyTest {
@@ -105,6 +112,82 @@ class JsonLegacyTest {
                         .isEqualTo(value);
             }
         }
+    }
+
+    static List<ReleasedTypes.Example> examples() {
+        return ReleasedTypes.ALL;
+    }
+
+    @ParameterizedTest
+    @MethodSource("examples")
+    void typesThatEarlierReleasesReadAreStillRead(ReleasedTypes.Example example) throws IOException {
+        ObjectMapper before = new ObjectMapper().disable(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+        if (example.type().isSealed()) {
+            before.addMixIn(example.type(), Named.class);
+        }
+        Bytes encoded = Bytes.utf8(example.json());
+        String expected = before.writeValueAsString(before.readValue(example.json(), example.type()));
+
+        for (Codec<?> codec : List.of(JsonCodec.of(example.type()), JsonCodec.of(example.type(), before))) {
+            assertThat(before.writeValueAsString(codec.decodeLegacy(encoded))).isEqualTo(expected);
+            assertThat(before.writeValueAsString(codec.decode(encoded))).isEqualTo(expected);
+        }
+        assertThatNoException().isThrownBy(() -> Flavour.JACKSON_3.of(example.type()));
+    }
+
+    record Wrapped(
+            @JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Object value) {}
+
+    @Test
+    void getterIsNoUnknownFieldInAClassThatTheTypeDoesNotName() {
+        Codec<Wrapped> codec = Flavour.JACKSON_2_SPRING_MAPPER.of(Wrapped.class);
+        Wrapped wrapped = new Wrapped(new Items(List.of("a")));
+
+        assertThat(codec.decode(codec.encode(wrapped))).isEqualTo(wrapped);
+    }
+
+    record Filter(ReleasedTypes.Shade shade, long least) {}
+
+    @Test
+    void queriesAndResultsAreReadAsLenientlyAsTheMapperSays() {
+        Codec<Filter> lenient = JsonCodec.of(
+                Filter.class, Flavour.springMapper().enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL));
+        Protocol<Filter, Filter, Filter> protocol = new Protocol<>(lenient, lenient, lenient);
+        Bytes later = Bytes.utf8("{\"shade\":\"TEAL\",\"least\":5,\"most\":9}");
+
+        assertThat(protocol.result(protocol.stateMachine(new Echo<>()).query(later))
+                        .least())
+                .isEqualTo(5);
+        assertThat(protocol.result(Answers.done(later)).shade()).isNull();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> protocol.stateMachine(new Echo<>()).check(later));
+
+        Codec<Filter> strict = JsonCodec.of(Filter.class);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new Protocol<>(strict, strict, strict)
+                        .stateMachine(new Echo<>())
+                        .query(Bytes.utf8("{\"most\":9}")))
+                .withMessageContaining("Filter has no field");
+    }
+
+    private static final class Echo<T> implements TypedStateMachine<T, T, T> {
+        @Override
+        public T apply(ApplyContext context, T command) {
+            return command;
+        }
+
+        @Override
+        public T query(T query) {
+            return query;
+        }
+
+        @Override
+        public Capture capture() {
+            return target -> {};
+        }
+
+        @Override
+        public void restore(InputStream source) {}
     }
 
     @Test

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,6 +63,10 @@ class JsonRefusalTest {
 
     record Keyed(Map<Id, Long> sums) {}
 
+    record Cell(int row, int column) {}
+
+    record Sheet(Map<Cell, Long> sums) {}
+
     record Twice(Optional<Optional<String>> value) {}
 
     static final class Secret {
@@ -85,8 +88,7 @@ class JsonRefusalTest {
     void typesThatCannotBeReadBackAreRefusedWithTheirField(Flavour flavour) {
         refuses(flavour, Job.class, "Job.steps", "Runnable", "sealed");
         refuses(flavour, Open.class, "Plugin", "sealed");
-        refuses(flavour, Keyed.class, "Keyed.sums", "keys");
-        refuses(flavour, Twice.class, "Twice.value", "Optional");
+        refuses(flavour, Sheet.class, "Sheet", "Key", "Cell");
         refuses(flavour, Hiding.class, "Hide.secret", "Secret");
     }
 
@@ -101,30 +103,36 @@ class JsonRefusalTest {
         assertThat(JsonCodec.of(Marker.class, lenient).encode(new Marker())).isEqualTo(Bytes.utf8("{}"));
     }
 
-    record Anything(Map<String, Object> values) {}
-
-    record Box<T>(T value) {}
-
-    record Unordered(ConcurrentMap<String, Long> sums) {}
-
     @ParameterizedTest
-    @EnumSource(names = {"JACKSON_2", "JACKSON_3"})
-    void theStandardMapperRefusesTypesThatWouldComeBackChanged(Flavour flavour) {
-        refuses(flavour, Anything.class, "Anything.values", "Object");
-        refuses(flavour, Box.class, "Box.value", "GenericType");
-        refuses(flavour, List.class, "GenericType");
-        refuses(flavour, Unordered.class, "Unordered.sums", "order");
+    @EnumSource(names = {"JACKSON_2", "JACKSON_2_PLAIN_MAPPER", "JACKSON_3"})
+    void optionalOfAnOptionalIsRefusedUnlessTheMapperReadsItByItself(Flavour flavour) {
+        refuses(flavour, Twice.class, "Twice.value", "Optional");
+        assertThat(Flavour.JACKSON_2_SPRING_MAPPER.of(Twice.class).decode(Bytes.utf8("{\"value\":\"a\"}")))
+                .isEqualTo(new Twice(Optional.of(Optional.of("a"))));
     }
 
-    record Accepted(@JsonDeserialize Map<String, Object> values) {}
+    @ParameterizedTest
+    @EnumSource
+    void keyThatWouldComeBackChangedIsReadButNotWritten(Flavour flavour) {
+        Codec<Keyed> codec = flavour.of(Keyed.class);
+        Keyed keyed = new Keyed(Map.of(new Id("a"), 1L));
 
-    @Test
-    void objectIsAllowedByAnAnnotationOrByTheUsersMapper() {
-        Bytes encoded = Bytes.utf8("{\"values\":{\"a\":1}}");
+        assertThat(codec.decode(Bytes.utf8("{\"sums\":{\"a\":1}}"))).isEqualTo(keyed);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.encode(keyed))
+                .withMessageContainingAll("Keyed.sums", "@JsonValue");
+    }
 
-        assertThat(JsonCodec.of(Accepted.class).decode(encoded)).isEqualTo(new Accepted(Map.of("a", 1)));
-        assertThat(Flavour.JACKSON_2_PLAIN_MAPPER.of(Anything.class).decode(encoded))
-                .isEqualTo(new Anything(Map.of("a", 1)));
+    record Idle(
+            @JsonDeserialize @tools.jackson.databind.annotation.JsonDeserialize
+            List<Runnable> steps) {}
+
+    @ParameterizedTest
+    @EnumSource
+    void annotationExemptsAFieldThatIsAlwaysEmpty(Flavour flavour) {
+        Codec<Idle> codec = flavour.of(Idle.class);
+
+        assertThat(codec.decode(codec.encode(new Idle(List.of()))).steps()).isEmpty();
     }
 
     private static void refuses(Flavour flavour, Class<?> type, String... words) {

@@ -38,6 +38,7 @@ class OneJacksonTest {
                     Codec<Command> standard = JsonCodec.of(Command.class);
                     Codec<Command> own = OWN;
                     Codec<List<Command>> list = JsonCodec.of(new GenericType<List<Command>>() {});
+                    Protocol.class.getDeclaredMethods(); // as Spring does with a bean
                     return own.check(standard.encode(command)) + " " + list.decode(list.encode(List.of(command)));
                 }
             }

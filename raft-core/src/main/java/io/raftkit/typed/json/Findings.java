@@ -1,7 +1,6 @@
 package io.raftkit.typed.json;
 
 import java.lang.reflect.Member;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -10,14 +9,20 @@ import java.util.Set;
  * @param untagged sealed types whose values the mapper would write without the name of their class
  * @param subtypes subtypes of sealed types that the mapper does not know
  * @param getters methods of records that look like getters, but belong to no component
- * @param written for each class, the names that the mapper writes without additions, also those that it cannot read
+ * @param unwritableKeys keys of maps whose {@code toString()}, which the mapper would write, does not read back
  * @param hasNewFields whether a field has {@code Since}, and so may be missing
  */
 record Findings(
         Set<Class<?>> untagged,
         Set<Class<?>> subtypes,
         Set<Member> getters,
-        Map<Class<?>, Set<String>> written,
+        Set<Class<?>> unwritableKeys,
         boolean hasNewFields) {
-    static final Findings NONE = new Findings(Set.of(), Set.of(), Set.of(), Map.of(), false);
+    static final Findings NONE = new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false);
+
+    static IllegalArgumentException unwritable(Object key) {
+        return new IllegalArgumentException(
+                "keys of the type " + key.getClass().getSimpleName() + " cannot be read back, because keys"
+                        + " are strings in JSON. Use a list of records, or give the key a @JsonValue");
+    }
 }

@@ -50,6 +50,7 @@ final class Jackson2Module extends SimpleModule {
         this.annotations = original.getAnnotationIntrospector();
         additions.values().forEach(this::addValues);
         additions.keys().forEach(this::addKeys);
+        additions.types().unwritableKeys().forEach(this::refuseKeys);
         setDeserializerModifier(new VersionedTypes());
     }
 
@@ -94,6 +95,15 @@ final class Jackson2Module extends SimpleModule {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
                 return scalar.read(key);
+            }
+        });
+    }
+
+    private void refuseKeys(Class<?> type) {
+        addKeySerializer(type, new JsonSerializer<Object>() {
+            @Override
+            public void serialize(Object key, JsonGenerator out, SerializerProvider context) {
+                throw Findings.unwritable(key);
             }
         });
     }

@@ -1,7 +1,9 @@
 package io.raftkit.typed.json;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -11,6 +13,7 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
@@ -18,6 +21,8 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
+import java.lang.reflect.Modifier;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +47,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     public Kind kind() throws JsonFailure {
         JsonDeserializer<?> reader = reader();
         if (reader instanceof BeanDeserializerBase bean) {
-            return bean.getValueInstantiator().canInstantiate() && isWritable() ? Kind.FIELDS : Kind.OPAQUE;
+            return kind(bean);
         }
         if (type.isContainerType() || type.isReferenceType() || raw() == Optional.class) {
             return Kind.CONTAINER;
@@ -51,6 +56,20 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
             return Kind.ABSTRACT;
         }
         return reader instanceof UnsupportedTypeDeserializer ? Kind.OPAQUE : Kind.OTHER;
+    }
+
+    private Kind kind(BeanDeserializerBase bean) throws JsonFailure {
+        ValueInstantiator creator = bean.getValueInstantiator();
+        if (raw().isRecord() || creator.canCreateUsingDefault() || creator.canCreateFromObjectWith()) {
+            return bean.properties().hasNext() || isWritable() ? Kind.FIELDS : Kind.OPAQUE;
+        }
+        // It is made of a single value, or by the instance of its outer class.
+        return creator.canInstantiate()
+                        || creator.canCreateFromBigDecimal()
+                        || creator.canCreateFromBigInteger()
+                        || (raw().isMemberClass() && !Modifier.isStatic(raw().getModifiers()))
+                ? Kind.OTHER
+                : Kind.OPAQUE;
     }
 
     private JsonDeserializer<?> reader() throws JsonFailure {
@@ -126,9 +145,9 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
         JavaType key = type.getKeyType();
         try {
             return key != null
-                            && (key.isJavaLangObject()
-                                    || json.getSerializerProviderInstance().findKeySerializer(key, null)
-                                            instanceof StdKeySerializers.Default)
+                            && !key.isJavaLangObject()
+                            && (json.getSerializerProviderInstance().findKeySerializer(key, null)
+                                    instanceof StdKeySerializers.Default)
                     ? key.getRawClass()
                     : null;
         } catch (JsonMappingException e) {
@@ -139,16 +158,31 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     @Override
     public Map<String, Shape> fields() throws JsonFailure {
         Map<String, Shape> fields = new LinkedHashMap<>();
+        Set<String> ignored = ignoredNames();
         ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
             JsonDeserialize own = field.getAnnotation(JsonDeserialize.class);
             if ((own == null || own.as() != Void.class || own.contentAs() != Void.class)
                     && field.getAnnotation(JsonTypeInfo.class) == null
                     && field.getAnnotation(JsonSubTypes.class) == null
+                    && !ignored.contains(field.getName())
                     && field.getInjectableValueId() == null) {
                 fields.put(field.getName(), new Jackson2Shape(json, field.getType()));
             }
         });
         return fields;
+    }
+
+    /** A record's constructor has parameters also for the components that Jackson ignores. */
+    private Set<String> ignoredNames() {
+        BeanDescription bean = json.getDeserializationConfig().introspect(type);
+        var unused = bean.findProperties(); // collects the ignored names
+        Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
+        JsonIgnoreProperties.Value listed =
+                json.getDeserializationConfig().getDefaultPropertyIgnorals(raw(), bean.getClassInfo());
+        if (listed != null) {
+            names.addAll(listed.findIgnoredForDeserialization());
+        }
+        return names;
     }
 
     @Override

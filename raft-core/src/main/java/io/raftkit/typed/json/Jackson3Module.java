@@ -50,6 +50,7 @@ final class Jackson3Module extends SimpleModule {
         this.annotations = original.getAnnotationIntrospector();
         additions.values().forEach(this::addValues);
         additions.keys().forEach(this::addKeys);
+        additions.types().unwritableKeys().forEach(this::refuseKeys);
         if (additions.values().equals(Scalar.ALL)) {
             addValues(Scalar.MONTH);
         }
@@ -95,6 +96,15 @@ final class Jackson3Module extends SimpleModule {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
                 return scalar.read(key);
+            }
+        });
+    }
+
+    private void refuseKeys(Class<?> type) {
+        addKeySerializer(type, new ValueSerializer<Object>() {
+            @Override
+            public void serialize(Object key, JsonGenerator out, SerializationContext context) {
+                throw Findings.unwritable(key);
             }
         });
     }

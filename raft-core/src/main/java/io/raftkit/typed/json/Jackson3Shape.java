@@ -1,7 +1,10 @@
 package io.raftkit.typed.json;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.lang.reflect.Modifier;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,12 +12,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
 import tools.jackson.databind.introspect.AnnotatedClassResolver;
@@ -40,7 +45,7 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     public Kind kind() throws JsonFailure {
         ValueDeserializer<?> reader = reader();
         if (reader instanceof BeanDeserializerBase bean) {
-            return bean.getValueInstantiator().canInstantiate() && isWritable() ? Kind.FIELDS : Kind.OPAQUE;
+            return kind(bean);
         }
         if (type.isContainerType() || type.isReferenceType()) {
             return Kind.CONTAINER;
@@ -49,6 +54,20 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
             return Kind.ABSTRACT;
         }
         return reader instanceof UnsupportedTypeDeserializer ? Kind.OPAQUE : Kind.OTHER;
+    }
+
+    private Kind kind(BeanDeserializerBase bean) throws JsonFailure {
+        ValueInstantiator creator = bean.getValueInstantiator();
+        if (raw().isRecord() || creator.canCreateUsingDefault() || creator.canCreateFromObjectWith()) {
+            return bean.properties().hasNext() || isWritable() ? Kind.FIELDS : Kind.OPAQUE;
+        }
+        // It is made of a single value, or by the instance of its outer class.
+        return creator.canInstantiate()
+                        || creator.canCreateFromBigDecimal()
+                        || creator.canCreateFromBigInteger()
+                        || (raw().isMemberClass() && !Modifier.isStatic(raw().getModifiers()))
+                ? Kind.OTHER
+                : Kind.OPAQUE;
     }
 
     private ValueDeserializer<?> reader() throws JsonFailure {
@@ -121,9 +140,9 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
         JavaType key = type.getKeyType();
         try {
             return key != null
-                            && (key.isJavaLangObject()
-                                    || json._serializationContext().findKeySerializer(key, null)
-                                            instanceof JDKKeySerializers.Default)
+                            && !key.isJavaLangObject()
+                            && (json._serializationContext().findKeySerializer(key, null)
+                                    instanceof JDKKeySerializers.Default)
                     ? key.getRawClass()
                     : null;
         } catch (JacksonException e) {
@@ -134,16 +153,31 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     @Override
     public Map<String, Shape> fields() throws JsonFailure {
         Map<String, Shape> fields = new LinkedHashMap<>();
+        Set<String> ignored = ignoredNames();
         ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
             JsonDeserialize own = field.getAnnotation(JsonDeserialize.class);
             if ((own == null || own.as() != Void.class || own.contentAs() != Void.class)
                     && field.getAnnotation(JsonTypeInfo.class) == null
                     && field.getAnnotation(JsonSubTypes.class) == null
+                    && !ignored.contains(field.getName())
                     && field.getInjectableValueId() == null) {
                 fields.put(field.getName(), new Jackson3Shape(json, field.getType()));
             }
         });
         return fields;
+    }
+
+    /** A record's constructor has parameters also for the components that Jackson ignores. */
+    private Set<String> ignoredNames() {
+        BeanDescription bean = json._deserializationContext().introspectBeanDescription(type);
+        var unused = bean.findProperties(); // collects the ignored names
+        Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
+        JsonIgnoreProperties.Value listed =
+                json.deserializationConfig().getDefaultPropertyIgnorals(raw(), bean.getClassInfo());
+        if (listed != null) {
+            names.addAll(listed.findIgnoredForDeserialization());
+        }
+        return names;
     }
 
     @Override

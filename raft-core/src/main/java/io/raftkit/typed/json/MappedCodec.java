@@ -3,8 +3,11 @@ package io.raftkit.typed.json;
 import io.raftkit.model.Bytes;
 import io.raftkit.typed.Codec;
 import java.lang.reflect.Type;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,17 +27,16 @@ public final class MappedCodec<T> implements Codec<T> {
     private final String name;
     private final Mapper legacy;
     private final Mapper mapper;
-    private final Findings types;
+    private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
 
-    private MappedCodec(Type type, Mapper legacy, Additions additions, boolean isStandard) {
+    private MappedCodec(Type type, Mapper legacy, Additions additions) {
         this.type = type;
         this.legacy = legacy;
         Shape root = legacy.with(additions).shape(type);
         this.name = root.raw().getSimpleName();
-        this.types = TypeAnalysis.of(root, isStandard);
-        this.mapper = legacy.with(additions.with(types));
+        this.mapper = legacy.with(additions.with(TypeAnalysis.of(root, additions)));
         // Only now do all subtypes have names, which may collide.
-        if (!TypeAnalysis.of(mapper.shape(type), isStandard).untagged().isEmpty()) {
+        if (!TypeAnalysis.of(mapper.shape(type), additions).untagged().isEmpty()) {
             throw new IllegalArgumentException("JSON cannot be read back: " + name + " contains a sealed type, and the"
                     + " mapper cannot write the names of its subtypes. Enable MapperFeature.USE_ANNOTATIONS");
         }
@@ -42,13 +44,13 @@ public final class MappedCodec<T> implements Codec<T> {
 
     /** A codec with the standard mapper of either Jackson. */
     public static <T> Codec<T> standard(Type type, Mapper mapper) {
-        return new MappedCodec<>(type, mapper, Additions.ALL, true);
+        return new MappedCodec<>(type, mapper, Additions.ALL);
     }
 
     /** A codec with a user's mapper. */
     public static <T> Codec<T> custom(Type type, Mapper mapper) {
         // On a copy: a mapper caches what it has used, and would ignore modules for these types from then on.
-        return new MappedCodec<>(type, mapper, Additions.lackedBy(mapper.copy()), false);
+        return new MappedCodec<>(type, mapper, Additions.lackedBy(mapper.copy()));
     }
 
     @Override
@@ -69,19 +71,24 @@ public final class MappedCodec<T> implements Codec<T> {
 
     @Override
     public T decode(Bytes encoded) {
-        return read(encoded, new Reading(types, false));
+        return read(encoded, new Reading(this::writtenNames, false));
     }
 
     @Override
     public int check(Bytes encoded) {
-        Reading reading = new Reading(types, false);
+        Reading reading = new Reading(this::writtenNames, false);
         read(encoded, reading);
         return reading.version();
     }
 
     @Override
     public T decodeEarlier(Bytes encoded) {
-        return read(encoded, new Reading(types, true));
+        return read(encoded, new Reading(this::writtenNames, true));
+    }
+
+    /** Not from the analysis, which misses classes behind deserializers and tags with the names of classes. */
+    private Set<String> writtenNames(Class<?> owner) {
+        return written.computeIfAbsent(owner, each -> legacy.shape(each).writtenNames());
     }
 
     private T read(Bytes encoded, Reading reading) {

@@ -2,16 +2,18 @@ package io.raftkit.typed.json;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The reading of one value: decides about unknown fields, and collects the application version that it needs. */
 final class Reading {
-    private final Findings types;
+    private final Function<Class<?>, Set<String>> written;
     private final boolean ignoresUnknown;
     private int version;
 
-    Reading(Findings types, boolean ignoresUnknown) {
-        this.types = types;
+    /** {@code written} returns the names that the mapper without additions writes for a class. */
+    Reading(Function<Class<?>, Set<String>> written, boolean ignoresUnknown) {
+        this.written = written;
         this.ignoresUnknown = ignoresUnknown;
     }
 
@@ -33,9 +35,7 @@ final class Reading {
      */
     void unknown(Object owner, String name, boolean isNull) {
         Class<?> type = JsonFailure.classOf(owner);
-        if (!ignoresUnknown
-                && !isNull
-                && !types.written().getOrDefault(type, Set.of()).contains(name)) {
+        if (!ignoresUnknown && !isNull && !written.apply(type).contains(name)) {
             throw new IllegalArgumentException(type.getSimpleName() + " has no field \"" + name + "\"");
         }
     }

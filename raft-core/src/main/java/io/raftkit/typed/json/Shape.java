@@ -15,7 +15,7 @@ interface Shape {
         FIELDS,
         /** An interface or abstract class, for which no implementation is configured. */
         ABSTRACT,
-        /** A class that Jackson cannot create, or in which it finds nothing to write. */
+        /** A class that Jackson cannot create, or in which it finds nothing to write or read. */
         OPAQUE,
         /** A simple value, or one with a deserializer of its own. */
         OTHER
@@ -49,7 +49,7 @@ interface Shape {
     @Nullable
     Class<?> keysByToString() throws JsonFailure;
 
-    /** The fields that are read, by their names in JSON, except those whose annotations say how. */
+    /** The fields that are read, by their names in JSON, except those whose annotations say how, or not at all. */
     Map<String, Shape> fields() throws JsonFailure;
 
     /** The names that are written, including those of getters without a field. */

@@ -1,7 +1,6 @@
 package io.raftkit.typed.json;
 
 import io.raftkit.typed.Since;
-import java.io.Serializable;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -9,49 +8,43 @@ import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Hashtable;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Visits all types that a value can contain. Finds what a mapper lacks for them, and refuses what cannot be added. */
+/**
+ * Visits all types that a value can contain. Finds what a mapper lacks for them, and refuses what cannot be added. It
+ * must accept every type that the mapper reads without additions, even imprecisely: a log may have such commands.
+ */
 final class TypeAnalysis {
-    /** Jackson reads these as maps, lists and the smallest number that fits, whatever was written. */
-    private static final Set<Class<?>> UNSPECIFIC = Set.of(Object.class, Number.class, Serializable.class);
+    private static final String UNUSED = ". If the field is always null or empty, exempt it by @JsonDeserialize";
 
-    private static final Set<Class<?>> UNORDERED = Set.of(
-            ConcurrentMap.class, ConcurrentHashMap.class, Hashtable.class, IdentityHashMap.class, WeakHashMap.class);
-
-    private final boolean isStandard;
+    private final Additions additions;
     private final Set<String> visited = new HashSet<>();
     private final Set<Class<?>> untagged = new HashSet<>();
     private final Set<Class<?>> subtypes = new LinkedHashSet<>();
     private final Set<Member> getters = new HashSet<>();
-    private final Map<Class<?>, Set<String>> written = new HashMap<>();
+    private final Set<Class<?>> unwritableKeys = new HashSet<>();
     private boolean hasNewFields;
 
-    private TypeAnalysis(boolean isStandard) {
-        this.isStandard = isStandard;
+    private TypeAnalysis(Additions additions) {
+        this.additions = additions;
     }
 
     /**
      * Analyses a type.
      *
-     * @param isStandard whether the mapper is the standard one. A user's mapper may have rules for {@code Object}.
      * @throws IllegalArgumentException if its values could not be read back
      */
-    static Findings of(Shape root, boolean isStandard) {
-        TypeAnalysis analysis = new TypeAnalysis(isStandard);
+    static Findings of(Shape root, Additions additions) {
+        TypeAnalysis analysis = new TypeAnalysis(additions);
         analysis.visit(root, root.raw().getSimpleName());
         return new Findings(
-                analysis.untagged, analysis.subtypes, analysis.getters, analysis.written, analysis.hasNewFields);
+                analysis.untagged, analysis.subtypes, analysis.getters, analysis.unwritableKeys, analysis.hasNewFields);
     }
 
     private void visit(Shape shape, String place) {
@@ -64,13 +57,6 @@ final class TypeAnalysis {
             boolean isTagged = shape.isTagged();
             if (!visited.add(shape.name() + " " + isTagged)) {
                 return;
-            }
-            if (isStandard && !isTagged && UNSPECIFIC.contains(shape.raw())) {
-                throw refusal(
-                        place,
-                        "would be read as maps, lists and numbers, whatever was written, because it has the type "
-                                + shape.raw().getSimpleName() + " or lacks a type argument. Declare the exact type"
-                                + " (for the codec itself, by GenericType), or exempt a field by @JsonDeserialize");
             }
             if (kind == Shape.Kind.OPAQUE && !isTagged) {
                 throw opaque(shape, place);
@@ -90,18 +76,12 @@ final class TypeAnalysis {
 
     private void visitContainer(Shape shape, String place) throws JsonFailure {
         Shape content = shape.content();
-        if (shape.raw() == Optional.class && content.raw() == Optional.class) {
+        if (additions.optionals() && shape.raw() == Optional.class && content.raw() == Optional.class) {
             throw refusal(place, "is an Optional of an Optional, and both are null if empty. Put one into a record");
         }
-        if (isStandard && UNORDERED.contains(shape.raw())) {
-            throw refusal(place, "is a " + shape.raw().getSimpleName() + ", which keeps no order. Declare it as Map");
-        }
         Class<?> key = shape.keysByToString();
-        if (key != null && (key == Object.class ? isStandard : lacksToString(key))) {
-            throw refusal(
-                    place,
-                    "has keys of the type " + key.getSimpleName() + ", but keys are strings in JSON. Use a list of"
-                            + " records, or give the key a @JsonValue and a constructor that takes it");
+        if (key != null && lacksToString(key)) {
+            unwritableKeys.add(key);
         }
         // A class such as "Tree extends ArrayList<Tree>" contains itself.
         if (content.kind() != Shape.Kind.CONTAINER || visited.add(place + " " + content.name())) {
@@ -121,9 +101,6 @@ final class TypeAnalysis {
         Class<?> raw = shape.raw();
         if (!isTagged) {
             if (kind != Shape.Kind.ABSTRACT) {
-                if (raw.isSealed()) {
-                    throw refusal(place, "is a sealed class with instances of its own. Make it abstract");
-                }
                 return;
             }
             if (!raw.isSealed()) {
@@ -148,11 +125,12 @@ final class TypeAnalysis {
             if (!known.contains(subtype)) {
                 subtypes.add(subtype);
             }
-            visitSubtype(shape.subtype(subtype), place, all);
+            visitSubtype(shape.subtype(subtype), place, all, tag);
         }
     }
 
-    private void visitSubtype(Shape shape, String place, Set<Class<?>> siblings) throws JsonFailure {
+    private void visitSubtype(Shape shape, String place, Set<Class<?>> siblings, @Nullable String tag)
+            throws JsonFailure {
         Class<?> raw = shape.raw();
         switch (shape.kind()) {
             case FIELDS -> visitFields(shape);
@@ -160,7 +138,7 @@ final class TypeAnalysis {
             case ABSTRACT -> {
                 // Its own subtypes are among the siblings. With class names as tags, they need not be known.
                 boolean hasSubtypes = siblings.stream().anyMatch(each -> each != raw && raw.isAssignableFrom(each));
-                if (!hasSubtypes && (isStandard || !shape.isTagged())) {
+                if (!hasSubtypes && (!shape.isTagged() || raw.getSimpleName().equals(tag))) {
                     throw notSealed(raw, place);
                 }
             }
@@ -182,7 +160,6 @@ final class TypeAnalysis {
             return;
         }
         Class<?> raw = shape.raw();
-        written.put(raw, shape.writtenNames());
         hasNewFields |= Arrays.stream(raw.getDeclaredFields()).anyMatch(each -> each.isAnnotationPresent(Since.class));
         if (raw.isRecord()) {
             List<Method> accessors = Arrays.stream(raw.getRecordComponents())
@@ -201,11 +178,12 @@ final class TypeAnalysis {
         return refusal(
                 place,
                 "needs " + shape.raw().getName() + ", which Jackson cannot take apart and create again. Make it a"
-                        + " record, or give it getters and a @JsonCreator");
+                        + " record, or give it getters and a @JsonCreator" + UNUSED);
     }
 
     private static IllegalArgumentException notSealed(Class<?> type, String place) {
-        return refusal(place, "needs " + type.getName() + ", whose implementations are unknown. Make it sealed");
+        return refusal(
+                place, "needs " + type.getName() + ", whose implementations are unknown. Make it sealed" + UNUSED);
     }
 
     private static IllegalArgumentException refusal(String place, String reason) {
