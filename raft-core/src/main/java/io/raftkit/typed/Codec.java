@@ -79,8 +79,8 @@ public interface Codec<T> {
     }
 
     /**
-     * Whether several threads may read commands at once. If not, which is the default, a node checks and decodes one
-     * command at a time.
+     * Whether several threads may read commands at once. If not, which is the default, a node checks no command
+     * while it decodes a command or a query, or encodes a result.
      */
     default boolean isThreadSafe() {
         return false;

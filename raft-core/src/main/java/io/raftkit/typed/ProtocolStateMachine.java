@@ -43,7 +43,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine {
     /** The state has changed by now, so a result that cannot be encoded is neither a refusal nor a reason to stop. */
     private Bytes answer(ApplyContext context, R result) {
         try {
-            return Answers.done(protocol.results().encode(result));
+            return done(result);
         } catch (RuntimeException | StackOverflowError e) {
             if (Long.bitCount(++lostResults) == 1) { // the 1st, 2nd, 4th, ..
                 LOG.warn(
@@ -58,8 +58,12 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine {
 
     @Override
     public Bytes query(Bytes query) {
-        Q value = commands.exclusively(() -> protocol.query(query)); // it may be the same codec
-        return Answers.done(protocol.results().encode(machine.query(value)));
+        return done(machine.query(commands.exclusively(() -> protocol.query(query))));
+    }
+
+    /** The three codecs may share a serializer that is not thread-safe, so no check runs meanwhile. */
+    private Bytes done(R result) {
+        return Answers.done(commands.exclusively(() -> protocol.results().encode(result)));
     }
 
     @Override

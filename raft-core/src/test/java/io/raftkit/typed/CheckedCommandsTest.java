@@ -302,10 +302,11 @@ class CheckedCommandsTest {
         assertThat(machine.checks).containsExactly(Checked.YES);
     }
 
-    @Test
-    void codecThatIsNotThreadSafeChecksNothingWhileItDecodes() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"command", "result", "query", "result of a query"})
+    void codecThatIsNotThreadSafeChecksNothingWhileItIsInUse(String use) throws InterruptedException {
         List<Thread> checker = new ArrayList<>();
-        Codec<Long> slow = Codec.of(NUMBERS::encode, encoded -> {
+        UnaryOperator<Bytes> slow = bytes -> {
             Thread other = checker.get(0);
             if (other.getState() == Thread.State.NEW) {
                 other.start();
@@ -314,12 +315,20 @@ class CheckedCommandsTest {
                     Thread.yield();
                 }
             }
-            return 1L;
-        });
-        StateMachine machine = Ledger.protocol(slow).stateMachine(new Ledger<>(Long::longValue));
+            return bytes;
+        };
+        UnaryOperator<Bytes> writing = use.startsWith("result") ? slow : UnaryOperator.identity();
+        UnaryOperator<Bytes> reading = use.startsWith("result") ? UnaryOperator.identity() : slow;
+        Codec<Long> shared = Codec.of(writing.compose(NUMBERS::encode), reading.andThen(encoded -> 1L));
+        StateMachine machine = new Protocol<>(shared, Codec.of(Bytes::utf8, reading.andThen(Bytes::toUtf8)), shared)
+                .stateMachine(new Ledger<>(Long::longValue));
         checker.add(new Thread(() -> machine.check(Bytes.EMPTY)));
 
-        machine.apply(context(Levels.REVISED_RULES, Checked.YES), Bytes.EMPTY);
+        if (use.endsWith("query")) {
+            machine.query(Bytes.EMPTY);
+        } else {
+            machine.apply(context(Levels.REVISED_RULES, Checked.YES), Bytes.EMPTY);
+        }
 
         checker.get(0).join();
     }
