@@ -24,6 +24,12 @@ import java.util.List;
  * @param connected the other members that it is connected to
  */
 public record ServerReport(NodeStatus status, NodeHealth health, List<NodeId> connected) {
+    /**
+     * The newest format of a configuration that clients from before feature level 2 read. The next one has the same
+     * layout: its number only keeps servers of those releases out of the cluster.
+     */
+    private static final int CONFIGURATION_FORMAT = 3;
+
     static ServerReport of(RaftNode node) {
         return new ServerReport(
                 node.status(),
@@ -49,6 +55,7 @@ public record ServerReport(NodeStatus status, NodeHealth health, List<NodeId> co
             target.writeLong(status.lastIndex());
             target.writeLong(status.snapshotIndex());
             byte[] configuration = status.configuration().encode().toByteArray();
+            configuration[0] = (byte) Math.min(configuration[0], CONFIGURATION_FORMAT);
             target.writeInt(configuration.length);
             target.write(configuration);
             target.writeLong(status.configurationIndex());
