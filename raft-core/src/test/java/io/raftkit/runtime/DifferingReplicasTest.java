@@ -26,8 +26,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class DifferingReplicasTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -42,7 +45,8 @@ class DifferingReplicasTest {
     /** The receivers of messages about checksums. */
     private final List<String> receivers = new ArrayList<>();
 
-    private boolean isTransportOlder;
+    /** What a transport throws that does not know the messages; null if it knows them. */
+    private @Nullable Throwable ofOlderTransport;
 
     @AfterEach
     void close() {
@@ -98,8 +102,8 @@ class DifferingReplicasTest {
                             && (envelope.message() instanceof Message.RequestChecksums
                                     || envelope.message() instanceof Message.ChecksumsResponse)) {
                         receivers.add(arguments[0].toString());
-                        if (isTransportOlder) {
-                            throw new UnsupportedOperationException("unknown message");
+                        if (ofOlderTransport != null) {
+                            throw ofOlderTransport;
                         }
                     }
                     return method.invoke(transport, arguments);
@@ -318,9 +322,14 @@ class DifferingReplicasTest {
         assertThat(receivers).isEmpty();
     }
 
-    @Test
-    void aTransportThatCannotSendTheMessagesStopsNoNode() {
-        isTransportOlder = true;
+    static List<Throwable> refusals() {
+        return List.of(new UnsupportedOperationException(), new AssertionError(), new IncompatibleClassChangeError());
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusals")
+    void aTransportThatCannotSendTheMessagesStopsNoNode(Throwable refusal) {
+        ofOlderTransport = refusal;
         startAll((id, node) -> node);
         writeAndWait(3);
 

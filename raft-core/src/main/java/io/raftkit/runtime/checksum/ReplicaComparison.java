@@ -188,7 +188,10 @@ public final class ReplicaComparison {
         });
     }
 
-    /** An exception, as from a transport that does not know the messages, ends the comparison but not the node. */
+    /**
+     * A failure ends the comparison but not the node. A transport that does not know the messages may also throw an
+     * {@link Error}, from the last branch of a switch.
+     */
     private void execute(Runnable task) {
         apply.execute(lifecycle.guard(() -> {
             if (hasFailed) {
@@ -197,7 +200,7 @@ public final class ReplicaComparison {
             try {
                 task.run();
                 ofFollowers = asLeader.differences();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | AssertionError | LinkageError e) {
                 hasFailed = true;
                 ofFollowers = List.of();
                 LOG.warn("{} no longer compares its results with those of other members", settings, e);
