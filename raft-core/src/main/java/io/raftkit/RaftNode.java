@@ -171,7 +171,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      *
      * @param target the new members and lease
      * @param expectedConfigurationIndex the {@link NodeStatus#configurationIndex} of the configuration that {@code
-     *     target} was derived from
+     *     target} was derived from. It still counts as the present one if only its levels have risen since
      */
     public CompletableFuture<Long> changeMembership(Configuration target, long expectedConfigurationIndex) {
         return requests.changeMembership(target, expectedConfigurationIndex, false);

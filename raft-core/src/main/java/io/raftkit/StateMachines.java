@@ -4,6 +4,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.machines.Address;
 import io.raftkit.machines.Blocks;
 import io.raftkit.machines.Part;
+import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.runtime.state.ApplicationState;
@@ -134,9 +135,12 @@ public final class StateMachines implements StateMachine {
         return Address.applied(part.toChange().apply(part.contextOf(context), address.contentOf(command)));
     }
 
+    /** The node has done that when the level began, unless a wrapper hides this object from it. */
     private void resetPartsNotInForce(ApplyContext context) {
-        for (Part part : parts.values()) {
-            part.resetUnlessInForce(context);
+        if (context.features() >= Levels.REVISED_RULES) {
+            for (Part part : parts.values()) {
+                part.resetUnlessInForce(context.applicationVersion());
+            }
         }
     }
 
@@ -170,7 +174,7 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public List<?> wrappedStateMachines() {
-        return parts.values().stream().map(Part::machine).toList();
+        return new Parts(parts.values());
     }
 
     @Override

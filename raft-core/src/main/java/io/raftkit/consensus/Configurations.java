@@ -51,6 +51,22 @@ final class Configurations {
         return history.peekLast();
     }
 
+    /** Whether the entry at {@code index} has the configuration in force, or later entries have only raised levels. */
+    boolean isCurrentExceptLevels(long index) {
+        Configuration later = null;
+        for (Iterator<At> fromLast = history.descendingIterator(); fromLast.hasNext(); ) {
+            At at = fromLast.next();
+            if (later != null && !at.configuration().with(later.levels()).equals(later)) {
+                return false;
+            }
+            if (at.index() == index) {
+                return true;
+            }
+            later = at.configuration();
+        }
+        return false;
+    }
+
     /** The latest configuration up to {@code commitIndex}; null if there is none. */
     @Nullable
     At committed(long commitIndex) {

@@ -64,12 +64,15 @@ final class Membership {
         this.append = append;
     }
 
-    /** Begins a change that an administrator requested, if it is valid and no other change is under way. */
+    /**
+     * Begins a change that an administrator requested, if it is valid and no other change is under way. Higher levels
+     * are no conflict: they rise without a request, and the change keeps them.
+     */
     void change(Input.ChangeMembership change) {
         Configuration current = server.configuration();
         Configuration target = withKnownIncarnations(change.target(), current);
         Optional<String> objection = target.objection();
-        if (pending != null || current.isJoint() || change.expectedIndex() != server.configurationIndex()) {
+        if (pending != null || current.isJoint() || !server.isCurrentExceptLevels(change.expectedIndex())) {
             refuse(change.request(), Effect.Failure.CONFLICT, conflict(change.expectedIndex()));
         } else if (objection.isPresent()) {
             refuse(change.request(), Effect.Failure.INVALID, objection.get());

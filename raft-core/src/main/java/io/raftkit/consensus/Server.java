@@ -170,6 +170,11 @@ final class Server {
         return inForce.index();
     }
 
+    /** See {@link Configurations#isCurrentExceptLevels}. */
+    boolean isCurrentExceptLevels(long configurationIndex) {
+        return configurations.isCurrentExceptLevels(configurationIndex);
+    }
+
     /** Whether an entry of the current term is committed: only then does a leader know the latest commit index (§8). */
     boolean hasCommittedInItsTerm() {
         return log.termAt(commitIndex) == currentTerm();

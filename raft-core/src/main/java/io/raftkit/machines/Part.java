@@ -85,8 +85,8 @@ public final class Part {
      * Empties a state machine that is not in force yet. Below {@link Levels#REVISED_RULES} it is told of ended
      * sessions, and each server replays another number of those entries, depending on its snapshot.
      */
-    public void resetUnlessInForce(ApplyContext context) {
-        if (isChanged && initial != null && context.features() >= Levels.REVISED_RULES && !isInForce(context)) {
+    public void resetUnlessInForce(int applicationVersion) {
+        if (isChanged && initial != null && applicationVersion < since) {
             try {
                 reset();
             } catch (IOException e) {

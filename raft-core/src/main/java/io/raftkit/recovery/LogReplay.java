@@ -43,7 +43,9 @@ public final class LogReplay {
     /** Applies the next entry. */
     public void apply(LogEntry entry) {
         if (entry.type() == EntryType.CONFIGURATION) {
+            Levels before = levels();
             configuration = Configuration.decode(entry.payload());
+            state.levelsChange(before, levels());
             configurationIndex = entry.index();
         } else if (entry.type() != EntryType.NO_OP) {
             state.apply(entry, levels(), Math.max(applicationVersion, levels().application()));

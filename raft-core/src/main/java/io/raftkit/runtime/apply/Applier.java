@@ -252,7 +252,9 @@ public final class Applier {
         if (entry.type() == EntryType.COMMAND || entry.type() == EntryType.SESSION) {
             result = applyCommand(entry);
         } else if (entry.type() == EntryType.CONFIGURATION) {
+            Levels before = levels();
             configuration = Configuration.decode(entry.payload());
+            state.levelsChange(before, levels());
             configurationIndex = entry.index();
         }
         checksums.applied(entry.index());
@@ -262,16 +264,17 @@ public final class Applier {
         return result;
     }
 
+    private Levels levels() {
+        return configuration == null ? Levels.NONE : configuration.levels();
+    }
+
     private Bytes applyCommand(LogEntry entry) {
         if (!isMachineUsed) {
             isMachineUsed = true;
             application.markUsed();
         }
         try {
-            return state.apply(
-                    entry,
-                    configuration == null ? Levels.NONE : configuration.levels(),
-                    settings.levels().application());
+            return state.apply(entry, levels(), settings.levels().application());
         } catch (StateMachineException e) {
             throw new StateMachineException(
                     settings + ": the state machine threw an exception at entry " + entry.id() + ": " + e.getMessage(),

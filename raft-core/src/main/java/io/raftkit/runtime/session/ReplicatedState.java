@@ -71,6 +71,16 @@ public final class ReplicatedState {
         return result;
     }
 
+    /**
+     * Applies the levels of a configuration. One entry may bring the revised rules and a named state machine into force
+     * together, so the version before it decides which of them must forget the sessions that they were told of.
+     */
+    public void levelsChange(Levels before, Levels after) {
+        if (before.features() < Levels.REVISED_RULES && after.features() >= Levels.REVISED_RULES) {
+            application.resetUnlessInForce(before.application());
+        }
+    }
+
     private static Checked checked(int checkedBy, int ownVersion) {
         if (checkedBy == Proposal.UNCHECKED) {
             return Checked.NO;

@@ -3,10 +3,10 @@ package io.raftkit.runtime.session;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine.Capture;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PushbackInputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -27,7 +27,7 @@ record SnapshotContent(SessionTable sessions, InputStream state) {
     /** Random. A state that happens to begin with it is written after a mark and no sessions. */
     private static final byte[] MARK = HexFormat.of().parseHex("b7194ce2a05d83f6");
 
-    /** Reads the sessions. */
+    /** Reads the sessions. The state supports marks if {@code source} does: state machines may rely on that. */
     static SnapshotContent read(InputStream source, Levels levels) throws IOException {
         if (levels.features() < Levels.SESSIONS) {
             return new SnapshotContent(new SessionTable(), source);
@@ -35,12 +35,12 @@ record SnapshotContent(SessionTable sessions, InputStream state) {
         if (levels.features() < Levels.REVISED_RULES) {
             return new SnapshotContent(SessionTable.decode(source), source);
         }
-        byte[] head = source.readNBytes(MARK.length);
-        if (Arrays.equals(head, MARK)) {
-            return new SnapshotContent(SessionTable.decode(source), source);
+        InputStream state = source.markSupported() ? source : new BufferedInputStream(source);
+        state.mark(MARK.length);
+        if (Arrays.equals(state.readNBytes(MARK.length), MARK)) {
+            return new SnapshotContent(SessionTable.decode(state), state);
         }
-        PushbackInputStream state = new PushbackInputStream(source, MARK.length);
-        state.unread(head);
+        state.reset();
         return new SnapshotContent(new SessionTable(), state);
     }
 

@@ -1,5 +1,6 @@
 package io.raftkit.runtime.state;
 
+import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
@@ -26,6 +27,9 @@ public final class ApplicationState {
 
     /** Whether one of the layers wraps several state machines, of which a snapshot may lack some. */
     private boolean hasParts;
+
+    /** The parts of each {@code StateMachines} among the layers. */
+    private final List<Parts> named = new ArrayList<>();
 
     private ApplicationState(StateMachine machine, @Nullable DurableStateMachine durable) {
         this.machine = machine;
@@ -56,6 +60,9 @@ public final class ApplicationState {
         if (layer instanceof StateMachine wrapper) {
             List<?> wrapped = wrapper.wrappedStateMachines();
             hasParts |= wrapped.size() > 1;
+            if (wrapped instanceof Parts parts) {
+                named.add(parts);
+            }
             wrapped.forEach(this::addLayers);
         }
     }
@@ -97,6 +104,11 @@ public final class ApplicationState {
             throw new IllegalStateException(node + ": another node that runs in this process has the same state"
                     + " machine object: create a new object for each node");
         }
+    }
+
+    /** Empties the named state machines that a later version of the application introduces. */
+    public void resetUnlessInForce(int applicationVersion) {
+        named.forEach(parts -> parts.resetUnlessInForce(applicationVersion));
     }
 
     /** Notes that the state machine holds the state of a node from now on. */

@@ -145,11 +145,25 @@ public final class MembershipChurn {
         }
     }
 
+    /** The index of the committed configuration in force, or of an earlier one that differs only in its levels. */
+    private long lastChangeOfMembers(NodeStatus status) {
+        Configuration current = status.configuration();
+        long last = status.configurationIndex();
+        var earlier = cluster.oracles().committedLog().configurations().headMap(last, false);
+        for (var each : earlier.descendingMap().entrySet()) {
+            if (!each.getValue().with(current.levels()).equals(current)) {
+                break;
+            }
+            last = each.getKey();
+        }
+        return last;
+    }
+
     private void change(Kind kind, SimulatedNode node, NodeStatus status) {
         Configuration current = status.configuration();
         boolean isSettled = status.configurationIndex() <= status.commitIndex();
         if (kind == Kind.STALE && isSettled) {
-            cluster.adminRequests().requestStaleChange(node, current, random.nextLong(status.configurationIndex()));
+            cluster.adminRequests().requestStaleChange(node, current, random.nextLong(lastChangeOfMembers(status)));
             return;
         }
         Configuration target = generator.draw(kind, current, status.leader());

@@ -1,0 +1,30 @@
+package io.raftkit.machines;
+
+import io.raftkit.spi.StateMachine;
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.List;
+
+/** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
+public final class Parts extends AbstractList<StateMachine> {
+    private final List<Part> parts;
+
+    public Parts(Collection<Part> parts) {
+        this.parts = List.copyOf(parts);
+    }
+
+    @Override
+    public StateMachine get(int index) {
+        return parts.get(index).machine();
+    }
+
+    @Override
+    public int size() {
+        return parts.size();
+    }
+
+    /** See {@link Part#resetUnlessInForce}. */
+    public void resetUnlessInForce(int applicationVersion) {
+        parts.forEach(part -> part.resetUnlessInForce(applicationVersion));
+    }
+}
