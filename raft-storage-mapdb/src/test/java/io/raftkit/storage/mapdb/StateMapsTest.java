@@ -218,6 +218,22 @@ class StateMapsTest {
     }
 
     @Test
+    void anEmptyMapOfAnEarlierReleaseStaysReadableForIt() {
+        Serializer<Salted> keys = new AsText<>(Salted::name, name -> new Salted(name, DayOfWeek.MONDAY));
+        Salted ada = new Salted("ada", DayOfWeek.MONDAY);
+        try (DB released = open(new StoreTrivial(), false)) {
+            Map<Salted, Long> old =
+                    released.hashMap("map", keys, Serializer.LONG).create();
+
+            new StateMaps(open(released.getStore(), true), Bytes.EMPTY)
+                    .hashed("map", keys, Serializer.LONG)
+                    .put(ada, 1L);
+
+            assertThat(old.get(ada)).isEqualTo(1);
+        }
+    }
+
+    @Test
     void aKeyThatAnEarlierReleaseHasAddedMeanwhileIsFound() {
         Key late = new Key("late", DayOfWeek.MONDAY);
         try (DB first = open(new StoreTrivial(), false)) {

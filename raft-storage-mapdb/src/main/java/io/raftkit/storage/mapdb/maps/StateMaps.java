@@ -132,10 +132,11 @@ public final class StateMaps {
                 map = openHashed(name, keys, values);
             } else {
                 HashedKeys<K> hashed = (HashedKeys<K>) hashedKeys.computeIfAbsent(name, any -> new HashedKeys<>(keys));
+                boolean isNew = !db.exists(name);
                 forgetSerializer(name + "#keySerializer");
                 map = openHashed(name, hashed, values);
                 if (map.getKeySerializer().equals(hashed)) { // otherwise the application has opened it itself
-                    place(name, map, hashed);
+                    place(name, map, hashed, isNew);
                 }
             }
             hashMaps.put(name, map);
@@ -161,7 +162,7 @@ public final class StateMaps {
     }
 
     /** Decides how the keys of a map are placed, and moves them if they are not found where they are. */
-    private <K, V> void place(String name, HTreeMap<K, V> map, HashedKeys<K> keys) {
+    private <K, V> void place(String name, HTreeMap<K, V> map, HashedKeys<K> keys, boolean isNew) {
         ByBytes known = placements.get(name);
         keys.place(known == null ? ByBytes.NONE : known);
         boolean hasUnstable = false;
@@ -175,8 +176,9 @@ public final class StateMaps {
             hasUnstable = hasUnstable || keys.isUnstable(key);
         }
         // Keys that look unstable but were all found may have a hashCode() that uses the names of their enums. Such a
-        // map works on earlier releases, so it stays as it is, and is examined each time.
-        if (known == null && !hasUnstable) {
+        // map works on earlier releases, so it stays as it is, and is examined each time. So is an empty one of
+        // those releases, which may get such keys.
+        if (known == null && !hasUnstable && (isNew || !map.isEmpty())) {
             keys.place(ByBytes.UNSTABLE);
             placements.put(name, ByBytes.UNSTABLE);
         }
