@@ -22,11 +22,9 @@ import java.util.stream.Stream;
  * @param settings gets the builder last, so it overrides the other components and the bindings
  */
 public record NodeOptions(NodeId id, List<Endpoint> members, RaftConfig config, Consumer<RaftNodeBuilder> settings) {
-    private static final Consumer<RaftNodeBuilder> NO_SETTINGS = node -> {};
-
     /** Options without further settings. */
     public NodeOptions(NodeId id, List<Endpoint> members, RaftConfig config) {
-        this(id, members, config, NO_SETTINGS);
+        this(id, members, config, node -> {});
     }
 
     /** Options with the default limits and timeouts; members as {@code id=address}. */

@@ -246,7 +246,6 @@ class ConfigurationTest {
                 .hasMessage("2 bytes follow the configuration");
     }
 
-    /** An unknown value must not be skipped. */
     /** Servers of feature level 1 read formats 2 and 3, and would apply later entries by their own rules. */
     @Test
     void levelsAfterSessionsHaveAFormatOfTheirOwn() {
@@ -257,6 +256,7 @@ class ConfigurationTest {
         }
     }
 
+    /** An unknown value must not be skipped. */
     @Test
     void aFormatOrASuffrageThatThisVersionDoesNotKnowIsRefused() {
         byte[] format = THREE.encode().toByteArray();

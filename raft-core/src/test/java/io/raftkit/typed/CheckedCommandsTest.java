@@ -312,7 +312,7 @@ class CheckedCommandsTest {
                 other.start();
                 while (other.getState() != Thread.State.BLOCKED) {
                     assertThat(other.isAlive()).as("the check waits").isTrue();
-                    Thread.yield();
+                    Thread.onSpinWait();
                 }
             }
             return bytes;

@@ -11,6 +11,7 @@ import io.raftkit.model.Bytes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,10 +28,10 @@ class JsonChangeTest {
     sealed interface New {
         record Deposit(
                 long amount,
-                @Since(2) @JsonProperty("memo") String note,
+                @Since(2) @JsonProperty("memo") @Nullable String note,
                 @Since(3) long fee,
                 @Since(4) Optional<String> tag,
-                @Since(5) New then)
+                @Since(5) @Nullable New then)
                 implements New {}
 
         record Batch(List<New> commands) implements New {

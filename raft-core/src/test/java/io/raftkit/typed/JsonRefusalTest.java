@@ -210,7 +210,7 @@ class JsonRefusalTest {
                         .isThrownBy(() -> codec.decode(Bytes.utf8(json.replace('\'', '"'))))
                         .withMessageStartingWith("not a Command as JSON: ")
                         .withMessageContaining(words)
-                        .matches(e -> e.getMessage().length() < 1_000));
+                        .matches(e -> String.valueOf(e.getMessage()).length() < 1_000));
     }
 
     @ParameterizedTest

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -184,7 +185,7 @@ class JsonRoundTripTest {
     }
 
     sealed interface Event {
-        record Happened(String type, long count) implements Event {}
+        record Happened(@Nullable String type, long count) implements Event {}
     }
 
     @ParameterizedTest

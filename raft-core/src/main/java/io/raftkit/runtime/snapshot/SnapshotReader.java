@@ -47,7 +47,7 @@ public final class SnapshotReader {
         return new BufferedInputStream(new FilterInputStream(store.open(snapshot)) {
             private long left = snapshot.sizeBytes();
 
-            /** The same with every store, so that a read fills its array and only the end of the state has 0. */
+            // The same with every store, so that a read fills its array and only the end of the state has 0.
             @Override
             public int available() {
                 return (int) Math.min(left, Integer.MAX_VALUE);

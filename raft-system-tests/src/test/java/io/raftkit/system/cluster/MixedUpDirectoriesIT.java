@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -98,7 +99,7 @@ class MixedUpDirectoriesIT {
 
         Map<Path, Bytes> after = files();
         assertThat(after.keySet()).isEqualTo(before.keySet());
-        assertThat(before.keySet()).allMatch(file -> before.get(file).equals(after.get(file)), "is unchanged");
+        assertThat(before.keySet()).allMatch(file -> Objects.equals(before.get(file), after.get(file)), "is unchanged");
         assertThat(add("a", 1)).isEqualTo("31");
         assertThat(add("b", 1)).isEqualTo("61");
     }

@@ -34,13 +34,6 @@ final class Consumers {
             "raft-metrics",
             "raft-coordination",
             "raft-spring-boot-starter");
-    private static final String ALL = """
-        <project xmlns="http://maven.apache.org/POM/4.0.0">
-          <modelVersion>4.0.0</modelVersion>
-          <groupId>com.example</groupId><artifactId>all</artifactId><version>1</version><packaging>pom</packaging>
-          <modules>%s</modules>
-        </project>
-        """;
 
     private Consumers() {}
 
@@ -52,7 +45,13 @@ final class Consumers {
         }
         String modules =
                 projects.stream().map(each -> "<module>" + each + "</module>").collect(Collectors.joining());
-        SeparateMaven.write(DIRECTORY.resolve("pom.xml"), ALL.formatted(modules));
+        SeparateMaven.write(DIRECTORY.resolve("pom.xml"), """
+            <project xmlns="http://maven.apache.org/POM/4.0.0">
+              <modelVersion>4.0.0</modelVersion>
+              <groupId>com.example</groupId><artifactId>all</artifactId><version>1</version><packaging>pom</packaging>
+              <modules>%s</modules>
+            </project>
+            """.formatted(modules));
         maven.run(
                 DIRECTORY,
                 "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",

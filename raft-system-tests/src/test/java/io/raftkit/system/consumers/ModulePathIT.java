@@ -26,14 +26,14 @@ class ModulePathIT {
             .dependingOn("raft-storage-mapdb", "raft-snapshot", "raft-transport-netty", "raft-client", "raft-metrics")
             .dependingOn("org.slf4j:slf4j-simple:2.0.20", "com.github.luben:zstd-jni:1.5.7-14")
             .dependingOn("com.fasterxml.jackson.core:jackson-databind:2.22.4")
-            .alsoRunning("ClientOfOneNode", "TypedCommands");
+            .alsoRunning("ClientOfOneNode", "TypedCommand");
 
     /** Has the log without the libraries of MapDB's collections, the automatic modules of Netty 4.1, and Jackson 3. */
     private static final Project OTHER = Project.named("modules-other")
             .managing("io.netty:netty-bom:4.1.100.Final")
             .dependingOn("raft-coordination", "org.slf4j:slf4j-simple:2.0.20")
             .dependingOn("tools.jackson.core:jackson-databind:3.0.4")
-            .alsoRunning("TypedCommands");
+            .alsoRunning("TypedCommand");
 
     private static final String NODE = "requires io.raftkit.storage.mapdb; requires io.raftkit.snapshot;"
             + " requires io.raftkit.transport.netty;";

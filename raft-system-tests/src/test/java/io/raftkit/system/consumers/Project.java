@@ -15,20 +15,6 @@ import java.util.stream.Stream;
  * @param parts classes that implement {@code Callable}, in the order in which they run
  */
 record Project(String name, String parent, List<String> managed, List<String> dependencies, List<String> parts) {
-    private static final String POM = """
-        <project xmlns="http://maven.apache.org/POM/4.0.0">
-          <modelVersion>4.0.0</modelVersion>
-          %s
-          <groupId>com.example</groupId><artifactId>%s</artifactId><version>1</version>
-          <dependencyManagement><dependencies>
-        %s
-          </dependencies></dependencyManagement>
-          <dependencies>
-        %s
-          </dependencies>
-        </project>
-        """;
-
     /** A project without dependencies that runs {@code ThreeNodes}. */
     static Project named(String name) {
         return new Project(name, "", List.of(), List.of(), List.of("ThreeNodes"));
@@ -55,7 +41,19 @@ record Project(String name, String parent, List<String> managed, List<String> de
     }
 
     String pom(String versionOfRaftKit) {
-        return POM.formatted(
+        return """
+            <project xmlns="http://maven.apache.org/POM/4.0.0">
+              <modelVersion>4.0.0</modelVersion>
+              %s
+              <groupId>com.example</groupId><artifactId>%s</artifactId><version>1</version>
+              <dependencyManagement><dependencies>
+            %s
+              </dependencies></dependencyManagement>
+              <dependencies>
+            %s
+              </dependencies>
+            </project>
+            """.formatted(
                 parent.isEmpty() ? "" : "<parent>" + coordinates(parent) + "<relativePath/></parent>",
                 name,
                 xml(plus(managed, "io.raftkit:raft-bom:" + versionOfRaftKit)),

@@ -36,7 +36,7 @@ record Cell(
         try {
             return (Cell) Cell.class.getDeclaredConstructors()[0].newInstance(values.toArray());
         } catch (ReflectiveOperationException e) {
-            throw new AssertionError(e);
+            throw new LinkageError(e.getMessage(), e);
         }
     }
 

@@ -223,7 +223,7 @@ final class Cluster implements AutoCloseable {
         try {
             failed.getNow(null);
         } catch (CompletionException e) {
-            throw new AssertionError(e.getCause().getMessage(), e.getCause());
+            throw new AssertionError(e.getMessage(), e.getCause());
         }
     }
 

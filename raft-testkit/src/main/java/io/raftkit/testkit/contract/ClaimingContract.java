@@ -123,6 +123,7 @@ abstract class ClaimingContract extends RunnerCheck {
     }
 
     /** Two nodes cannot come upon the same heap object by a wrong setting, as they can upon a directory or a table. */
+    @SuppressWarnings("ReferenceEquality") // the same object is meant
     private void assumeAPlaceOutsideTheStore() throws IOException {
         assumeTrue(opened.isDurable(), "the snapshots are in memory");
         SnapshotStore first = opened;
