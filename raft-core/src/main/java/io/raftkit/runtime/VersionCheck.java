@@ -7,16 +7,21 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import jakarta.inject.Inject;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Stops a node whose application or RaftKit is older than the others': it would apply commands in another way. */
 @NodeScope
 final class VersionCheck {
-    private final int own;
+    private static final Logger LOG = LoggerFactory.getLogger(VersionCheck.class);
+
+    private final NodeSettings settings;
     private final Lifecycle lifecycle;
+    private boolean hasWarned;
 
     @Inject
     VersionCheck(NodeSettings settings, Lifecycle lifecycle) {
-        this.own = settings.levels().application();
+        this.settings = settings;
         this.lifecycle = lifecycle;
     }
 
@@ -26,7 +31,16 @@ final class VersionCheck {
         if (features > Levels.NEWEST) {
             lifecycle.fail(new InvalidRequestException("the cluster uses feature level " + features
                     + ", and this version of RaftKit has only " + Levels.NEWEST + ": start it with a later version"));
+        } else if (features > settings.levels().features() && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "{}: newestFeatures({}) has no effect, and a downgrade is not possible: the cluster already uses"
+                            + " feature level {}",
+                    settings.self(),
+                    settings.levels().features(),
+                    features);
         }
+        int own = settings.levels().application();
         int inUse = configuration.levels().application();
         if (inUse > own) {
             lifecycle.fail(new InvalidRequestException("all members have declared version " + inUse

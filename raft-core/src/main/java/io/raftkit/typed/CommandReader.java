@@ -5,6 +5,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Checked;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ final class CommandReader<C> {
     private final Codec<C> codec;
     private final boolean isThreadSafe;
     private long skipped;
+    private boolean hasIgnoredAField;
 
     CommandReader(Codec<C> codec) {
         this.codec = codec;
@@ -62,7 +64,11 @@ final class CommandReader<C> {
     private C readChecked(ApplyContext context, Bytes command) {
         boolean isEarlier = context.checked() == Checked.BY_EARLIER_VERSION;
         try {
-            return exclusively(() -> isEarlier ? codec.decodeEarlier(command) : codec.decode(command));
+            C value = exclusively(() -> isEarlier ? codec.decodeEarlier(command) : codec.decode(command));
+            if (isEarlier && !hasIgnoredAField) {
+                objection(command).ifPresent(reason -> warnOfIgnoredField(context, reason));
+            }
+            return value;
         } catch (IllegalArgumentException e) {
             String remedy = isEarlier
                     ? "An earlier version wrote it: start this node with a version that still reads it"
@@ -77,6 +83,27 @@ final class CommandReader<C> {
         }
     }
 
+    /** Why {@link Codec#decode} refuses a command; empty if it does not. */
+    private Optional<String> objection(Bytes command) {
+        try {
+            var unused = exclusively(() -> codec.decode(command));
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** A renamed field looks like a removed one, but changes the effect of the command. */
+    private void warnOfIgnoredField(ApplyContext context, String reason) {
+        hasIgnoredAField = true;
+        LOG.warn(
+                "the command in entry {} is of an earlier version, and a part of it is ignored: {}. That is right for"
+                        + " a field that apply never used. If the field was used or renamed, this node now differs"
+                        + " from the others: stop it, and start it with a version that reads the field",
+                entry(context),
+                reason);
+    }
+
     private C readUnchecked(ApplyContext context, Bytes command) {
         boolean isLegacy = context.features() < Levels.REVISED_RULES;
         try {
@@ -85,8 +112,12 @@ final class CommandReader<C> {
             if (!isLegacy) {
                 throwErrorIn(e);
             }
-            warn(context, e);
-            throw e;
+            IllegalArgumentException reason = isLegacy && objection(command).isEmpty()
+                    ? new IllegalArgumentException(
+                            "it needs feature level 2, which the cluster did not have yet: " + e.getMessage(), e)
+                    : e;
+            warn(context, reason);
+            throw reason;
         }
     }
 

@@ -32,7 +32,8 @@ import org.mapdb.serializer.GroupSerializerObjectArray;
 class StateMapsTest {
     private static final Serializer<Key> KEYS = new AsText<>(
             key -> key.owner() + " " + Objects.toString(key.day(), ""),
-            text -> new Key(text.split(" ", -1)[0], text.endsWith(" ") ? null : DayOfWeek.valueOf(text.split(" ", -1)[1])));
+            text -> new Key(
+                    text.split(" ", -1)[0], text.endsWith(" ") ? null : DayOfWeek.valueOf(text.split(" ", -1)[1])));
 
     @TempDir
     private Path directory;

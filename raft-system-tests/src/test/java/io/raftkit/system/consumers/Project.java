@@ -54,10 +54,10 @@ record Project(String name, String parent, List<String> managed, List<String> de
               </dependencies>
             </project>
             """.formatted(
-                parent.isEmpty() ? "" : "<parent>" + coordinates(parent) + "<relativePath/></parent>",
-                name,
-                xml(plus(managed, "io.raftkit:raft-bom:" + versionOfRaftKit)),
-                xml(dependencies));
+                        parent.isEmpty() ? "" : "<parent>" + coordinates(parent) + "<relativePath/></parent>",
+                        name,
+                        xml(plus(managed, "io.raftkit:raft-bom:" + versionOfRaftKit)),
+                        xml(dependencies));
     }
 
     private static String xml(List<String> artifacts) {
