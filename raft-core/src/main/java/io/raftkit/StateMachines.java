@@ -1,8 +1,10 @@
 package io.raftkit;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.StateMachineException;
 import io.raftkit.machines.Address;
 import io.raftkit.machines.Blocks;
+import io.raftkit.machines.Names;
 import io.raftkit.machines.Part;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
@@ -16,6 +18,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The first one also gets the commands and queries without a name, and its events are those of {@link
  * RaftAccess#events}. So an application that has only one state machine can add others and keep its data: make the
- * present one the first. It must then stay the first.
+ * present one the first. It must then stay the first, and none may change its name. Use the name of the first only
+ * once all members have it: a member without names stops at such a command.
  *
  * <p>None of them may be a {@link DurableStateMachine}, because their states would not be committed together.
  *
@@ -46,7 +50,8 @@ import org.slf4j.LoggerFactory;
  * sessions.
  *
  * <p><b>To remove one</b>, first release a version of the application that no longer uses it. Its state is then
- * dropped, and its commands in the log have no effect. Do not use its name again.
+ * dropped, and its commands in the log have no effect. Do not use its name again. If only the first is left, keep it
+ * inside {@link #of}.
  */
 public final class StateMachines implements StateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(StateMachines.class);
@@ -111,7 +116,7 @@ public final class StateMachines implements StateMachine {
         }
         Part part = parts.get(address);
         if (part == null) {
-            return OptionalInt.empty(); // apply refuses it
+            return OptionalInt.empty(); // the node refuses it, and so does apply
         }
         // With the version of the part: a member that does not have it yet could not read the command, and would stop.
         OptionalInt needed = part.machine().check(address.contentOf(command));
@@ -129,7 +134,7 @@ public final class StateMachines implements StateMachine {
         Part part = parts.get(address);
         if (part == null || !part.isInForce(context)) {
             // The text must not depend on whether this server knows the name: sessions store it.
-            return Address.refused("not all members have the state machine " + address.name());
+            return Address.refused(address.missing());
         }
         isShared |= !part.isFirst();
         return Address.applied(part.toChange().apply(part.contextOf(context), address.contentOf(command)));
@@ -154,6 +159,9 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public Bytes query(Bytes query) {
+        if (query.equals(Names.PROBE)) {
+            return Names.ANSWER;
+        }
         Address address = Address.in(query);
         return address == null
                 ? part(first).machine().query(query)
@@ -251,21 +259,39 @@ public final class StateMachines implements StateMachine {
     }
 
     /** Restores the state machines that a snapshot has, and removes them from {@code lacking}. */
-    private static void restoreShared(DataInputStream source, Map<Address, Part> lacking) throws IOException {
-        for (int left = source.readInt(); left > 0; left--) {
+    private void restoreShared(DataInputStream source, Map<Address, Part> lacking) throws IOException {
+        List<String> dropped = new ArrayList<>();
+        int count = source.readInt();
+        for (int i = 0; i < count; i++) {
             Blocks.skipEmpty(source); // a name begins with its length, which is not 0
             String name = source.readUTF();
+            if (i == 0 && !name.equals(first.name())) {
+                source.transferTo(OutputStream.nullOutputStream()); // a damaged snapshot is reported as such
+                throw new StateMachineException("the first state machine is " + name + " in the snapshot, but "
+                        + first.name() + " on this server: the first must keep its name and stay the first");
+            }
             Part part = lacking.remove(Address.of(name));
             InputStream state = new Blocks.Input(source);
             if (part == null) {
-                LOG.warn(
-                        "the snapshot has a state machine {}, which this version does not have: its state is dropped",
-                        name);
+                dropped.add(name);
             } else {
                 part.toChange().restore(new BufferedInputStream(state));
             }
             state.transferTo(OutputStream.nullOutputStream());
         }
         source.transferTo(OutputStream.nullOutputStream()); // the store verifies its checksum at the last byte
+        dropped.forEach(name -> drop(name, lacking));
+    }
+
+    /** A state machine that claims to be as old as the cluster, but is not in the snapshot, was probably renamed. */
+    private static void drop(String name, Map<Address, Part> lacking) {
+        for (Part part : lacking.values()) {
+            if (part.since() == 0) {
+                throw new StateMachineException("the snapshot has a state machine " + name + ", and this server has "
+                        + part.address().name() + " instead: a state machine must keep its name. To replace one, add"
+                        + " the new one with the application version that introduces it");
+            }
+        }
+        LOG.warn("the snapshot has a state machine {}, which this version does not have: its state is dropped", name);
     }
 }

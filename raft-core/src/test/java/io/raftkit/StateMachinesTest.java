@@ -204,9 +204,9 @@ class StateMachinesTest {
         all.capture().writeTo(written);
         Bytes snapshot = Bytes.wrap(written.toByteArray());
 
-        StateMachines restored = StateMachines.of("stock", new Text());
+        StateMachines restored = ordersAndStock();
         restored.restore(snapshot.asInputStream());
-        assertThat(restored.query(Bytes.EMPTY).toUtf8()).isEqualTo("b");
+        assertThat(restored.query(Address.of("stock").header()).toUtf8()).isEqualTo("b");
         for (int length = Long.BYTES; length < snapshot.length(); length++) {
             Bytes cut = snapshot.slice(0, length);
             assertThatThrownBy(() -> ordersAndStock().restore(cut.asInputStream()))
@@ -223,7 +223,9 @@ class StateMachinesTest {
         assertThatThrownBy(() -> ordersAndStock().and("stock", new Text())).hasMessageContaining("two state machines");
         Bytes cut = Address.of("stock").header().slice(0, 10);
         Stream.of(cut, cut.slice(0, 9))
-                .forEach(command -> cluster.get(cluster.leader().propose(command)));
+                .forEach(command -> assertThatThrownBy(
+                                () -> cluster.get(cluster.leader().propose(command)))
+                        .hasRootCauseInstanceOf(InvalidRequestException.class));
         assertThat(read("n1", "stock")).isEmpty();
     }
 }

@@ -32,13 +32,22 @@ public record Address(Bytes header) {
             throw new IllegalArgumentException(
                     "the name of a state machine must have 1 to " + MAX_NAME_BYTES + " bytes, not " + encoded.length);
         }
+        return new Address(headerOf(encoded));
+    }
+
+    /** A header with an empty name. */
+    static Bytes nameless() {
+        return headerOf(new byte[0]);
+    }
+
+    private static Bytes headerOf(byte[] encoded) {
         byte[] header = new byte[NAME + encoded.length];
         for (int i = 0; i < Long.BYTES; i++) {
             header[i] = (byte) (MARK >>> (Long.SIZE - Byte.SIZE * (i + 1)));
         }
         header[Long.BYTES] = (byte) encoded.length;
         System.arraycopy(encoded, 0, header, NAME, encoded.length);
-        return new Address(Bytes.wrap(header));
+        return Bytes.wrap(header);
     }
 
     /** The address in front of a message; null if it has none. */
@@ -62,6 +71,11 @@ public record Address(Bytes header) {
 
     public String name() {
         return header.slice(NAME).toUtf8();
+    }
+
+    /** The reason to refuse a command for an unknown state machine, or one that is not in force. */
+    public String missing() {
+        return "not all members have the state machine " + name();
     }
 
     public Bytes on(Bytes content) {

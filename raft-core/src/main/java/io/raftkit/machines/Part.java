@@ -47,6 +47,10 @@ public final class Part {
         return new Part(address, machine, since, false);
     }
 
+    public Address address() {
+        return address;
+    }
+
     /** The application version that introduces the state machine. */
     public int since() {
         return since;

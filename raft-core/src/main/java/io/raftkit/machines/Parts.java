@@ -23,6 +23,15 @@ public final class Parts extends AbstractList<StateMachine> {
         return parts.size();
     }
 
+    boolean hasInForce(Address address, int applicationVersion) {
+        for (Part part : parts) {
+            if (part.address().equals(address)) {
+                return applicationVersion >= part.since();
+            }
+        }
+        return false;
+    }
+
     /** See {@link Part#resetUnlessInForce}. */
     public void resetUnlessInForce(int applicationVersion) {
         parts.forEach(part -> part.resetUnlessInForce(applicationVersion));

@@ -60,8 +60,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.early = EarlyParts.create(this.settings, ports.listener(), ports.loops());
         this.commandLimit = new CommandLimit(settings.config().maxCommandBytes(), maxPayloadBytes);
         this.monitor = new NodeMonitor(this.settings, early, () -> node);
-        CommandCheck check = new CommandCheck(
-                this.settings, commandLimit, ports.application().machine());
+        CommandCheck check = new CommandCheck(this.settings, commandLimit, ports.application());
         this.requests = new ClientRequests(this.settings, check, early, () -> node);
         this.sessions = new NodeSessionLink(this.settings, commandLimit, early, requests, monitor::started);
     }

@@ -3,10 +3,13 @@ package io.raftkit.runtime.request;
 import io.raftkit.consensus.CommandStamp;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
+import io.raftkit.machines.Address;
+import io.raftkit.machines.Names;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Proposal;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.StateMachine;
 import java.util.OptionalInt;
@@ -23,11 +26,13 @@ public final class CommandCheck {
     private final NodeSettings settings;
     private final CommandLimit limit;
     private final StateMachine machine;
+    private final Names names;
 
-    public CommandCheck(NodeSettings settings, CommandLimit limit, StateMachine machine) {
+    public CommandCheck(NodeSettings settings, CommandLimit limit, ApplicationState application) {
         this.settings = settings;
         this.limit = limit;
-        this.machine = machine;
+        this.machine = application.machine();
+        this.names = application.names();
     }
 
     /** Throws an exception if the command is longer than the user or the transport allows. */
@@ -54,14 +59,40 @@ public final class CommandCheck {
     }
 
     private int check(Bytes command, StartedNode node) {
-        OptionalInt needed = ask(command);
-        if (needed.isEmpty()) {
-            return Proposal.UNCHECKED;
+        Address address = Address.in(command);
+        if (address != null) {
+            requireNames(command, node);
         }
-        if (needed.getAsInt() > 0) {
+        OptionalInt needed = ask(command);
+        if (needed.orElse(0) > 0) {
             requireInForce(needed.getAsInt(), node.status());
         }
-        return settings.levels().application();
+        if (address != null) {
+            requireInForce(address, node.status());
+        }
+        return needed.isEmpty() ? Proposal.UNCHECKED : settings.levels().application();
+    }
+
+    /** Only the apply loop may probe the state machine. A query makes it do so, while the session retries. */
+    private void requireNames(Bytes command, StartedNode node) {
+        if (!names.areKnown()) {
+            var unused = node.reads().readAt(0, Names.PROBE);
+            throw new NotLeaderException(settings + " does not know yet whether its state machine has names", null);
+        }
+        names.requireFor(command);
+    }
+
+    /** In the log, a command for a state machine that not all members have would stop those without names. */
+    private void requireInForce(Address address, NodeStatus status) {
+        if (!names.mayBeMissing(address, status.configuration().levels().application())) {
+            return;
+        }
+        if (status.leader() == null
+                && !names.mayBeMissing(address, settings.levels().application())) {
+            throw new NotLeaderException(
+                    settings + " has no leader, and cannot tell whether all members have " + address.name(), null);
+        }
+        throw new InvalidRequestException(address.missing());
     }
 
     private OptionalInt ask(Bytes command) {

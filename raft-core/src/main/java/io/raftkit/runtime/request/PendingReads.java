@@ -3,6 +3,7 @@ package io.raftkit.runtime.request;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.machines.Names;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.NodeId;
@@ -134,6 +135,7 @@ public final class PendingReads {
     private final EventLoop raft;
     private final EventLoop apply;
     private final StateMachine machine;
+    private final Names names;
     private final Lifecycle lifecycle;
     private final Availability availability;
 
@@ -163,6 +165,7 @@ public final class PendingReads {
         this.raft = loops.raft();
         this.apply = loops.apply();
         this.machine = application.machine();
+        this.names = application.names();
         this.lifecycle = lifecycle;
         this.availability = availability;
         this.pending = new PendingRequests<>(settings, loops);
@@ -359,6 +362,7 @@ public final class PendingReads {
 
     private void answer(Read read) {
         try {
+            names.requireFor(read.query());
             Bytes result = machine.query(read.query());
             read.answer().complete(lastApplied, Objects.requireNonNull(result, "StateMachine.query returned null"));
         } catch (Throwable e) {

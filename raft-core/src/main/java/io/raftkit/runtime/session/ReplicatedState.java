@@ -112,6 +112,7 @@ public final class ReplicatedState {
     }
 
     private Bytes apply(ApplyContext context, Bytes command) {
+        application.names().requireToApply(context, command);
         Bytes result = Objects.requireNonNull(machine.apply(context, command), "StateMachine.apply returned null");
         checksums.addResult(machine, command, result); // not a session's answer, which may be another version's
         return result;
@@ -135,7 +136,7 @@ public final class ReplicatedState {
     public void restore(InputStream source, SnapshotMetadata metadata) throws IOException {
         SnapshotContent content =
                 SnapshotContent.read(source, metadata.configuration().levels());
-        machine.restore(content.state());
+        machine.restore(application.names().requireToRestore(content.state()));
         sessions = content.sessions();
         Optional<DurableStateMachine> durable = application.durable();
         if (durable.isPresent()) {

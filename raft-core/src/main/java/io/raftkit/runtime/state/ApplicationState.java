@@ -1,5 +1,6 @@
 package io.raftkit.runtime.state;
 
+import io.raftkit.machines.Names;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
@@ -31,10 +32,16 @@ public final class ApplicationState {
     /** The parts of each {@code StateMachines} among the layers. */
     private final List<Parts> named = new ArrayList<>();
 
+    /** Whether a layer reports no wrapped state machines, although it could have some. */
+    private boolean mayHideLayers;
+
+    private final Names names;
+
     private ApplicationState(StateMachine machine, @Nullable DurableStateMachine durable) {
         this.machine = machine;
         this.durable = durable;
         addLayers(machine);
+        this.names = new Names(machine, named, mayHideLayers);
     }
 
     /**
@@ -60,6 +67,7 @@ public final class ApplicationState {
         if (layer instanceof StateMachine wrapper) {
             List<?> wrapped = wrapper.wrappedStateMachines();
             hasParts |= wrapped.size() > 1;
+            mayHideLayers |= wrapped.isEmpty();
             if (wrapped instanceof Parts parts) {
                 named.add(parts);
             }
@@ -70,6 +78,11 @@ public final class ApplicationState {
     /** Applies commands, answers queries, and captures and restores snapshots. */
     public StateMachine machine() {
         return machine;
+    }
+
+    /** Tells whether the state machine understands addresses. */
+    public Names names() {
+        return names;
     }
 
     /** Whether the state outlasts a restart, so that commits of it, not snapshots, let the node compact its log. */

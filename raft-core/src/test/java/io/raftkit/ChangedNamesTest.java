@@ -1,0 +1,204 @@
+package io.raftkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.fixtures.Text;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.runtime.VirtualCluster;
+import io.raftkit.spi.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Nodes whose state machines lack names, or have other ones than the log and the snapshots. */
+class ChangedNamesTest {
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+    private final VirtualCluster cluster = new VirtualCluster();
+    private int features = Levels.REVISED_RULES;
+
+    /** Forwards only the methods that state machines have always had. */
+    private record Hiding(StateMachine inner) implements StateMachine {
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            return inner.apply(context, command);
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return inner.query(query);
+        }
+
+        @Override
+        public Capture capture() {
+            return inner.capture();
+        }
+
+        @Override
+        public void restore(InputStream source) throws IOException {
+            inner.restore(source);
+        }
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private static StateMachines named(String first, String second, int since) {
+        return StateMachines.of(first, new Text()).and(second, new Text(), since);
+    }
+
+    private void startAll(Supplier<StateMachine> machine) {
+        IDS.forEach(id -> start(id, machine.get(), 1));
+        cluster.awaitLeaderOtherThan("none");
+        write(cluster.leader(), "x");
+    }
+
+    private void start(String id, StateMachine machine, int version) {
+        cluster.start(
+                id,
+                builder -> builder.stateMachine(machine)
+                        .applicationVersion(version)
+                        .newestFeatures(features)
+                        .members(IDS.stream().map(VirtualCluster::endpoint).toList()));
+    }
+
+    private void restart(String id, StateMachine machine) {
+        cluster.stop(id);
+        start(id, machine, 2);
+        cluster.pass(Duration.ofSeconds(3));
+    }
+
+    private void write(RaftAccess access, String command) {
+        cluster.get(cluster.get(Session.open(access)).propose(Bytes.utf8(command)));
+        cluster.pass(Duration.ofSeconds(1));
+    }
+
+    private String read(RaftAccess access) {
+        return cluster.text(access.query(Bytes.EMPTY, Consistency.LINEARIZABLE));
+    }
+
+    private RaftAccess machine(String id, String name) {
+        return cluster.node(id).machine(name);
+    }
+
+    private void assertStopped(String id, String reason) {
+        assertThat(cluster.node(id).failure().orElseThrow()).hasMessageContaining(reason);
+    }
+
+    private void assertAllHave(String text) {
+        IDS.forEach(id -> assertThat(read(cluster.node(id))).isEqualTo(text));
+    }
+
+    @Test
+    void aNodeWithoutNamesRefusesCommandsAndQueriesWithOne() {
+        startAll(Text::new);
+        assertThatThrownBy(() -> write(machine("n1", "a"), "y"))
+                .hasRootCauseInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("no state machine a, only one without a name");
+        assertThatThrownBy(() -> read(machine("n2", "a")))
+                .hasRootCauseInstanceOf(InvalidRequestException.class)
+                .hasMessageContaining("no state machine a, only one without a name");
+        assertAllHave("x");
+    }
+
+    @Test
+    void commandsForAMissingStateMachineDoNotReachNodesWithoutNames() {
+        startAll(Text::new);
+        restart("n1", named("a", "b", 2));
+        for (String name : List.of("b", "typo")) {
+            assertThatThrownBy(() -> write(machine("n1", name), "y"))
+                    .hasMessageContaining("not all members have the state machine " + name);
+        }
+        assertAllHave("x");
+    }
+
+    @Test
+    void aNodeWithoutNamesStopsAtACommandWithOneAndGoesOnOnceUpgraded() {
+        startAll(Text::new);
+        restart("n1", named("a", "b", 2));
+        restart("n2", named("a", "b", 2));
+        cluster.stop("n3");
+        cluster.awaitLeaderOtherThan("n3");
+        write(machine("n1", "a"), "y");
+
+        Text plain = new Text();
+        start("n3", plain, 1);
+        cluster.pass(Duration.ofSeconds(3));
+        assertStopped("n3", "the command is for the state machine a");
+        assertThat(plain.text()).isEqualTo("x");
+
+        restart("n3", named("a", "b", 2));
+        assertAllHave("xy");
+    }
+
+    @Test
+    void belowLevelTwoACommandWithANameKeepsItsEffect() {
+        features = Levels.SESSIONS;
+        startAll(() -> named("a", "b", 0));
+        write(machine("n1", "b"), "y");
+        restart("n1", new Text());
+        assertThat(read(cluster.node("n1"))).startsWith("x").endsWith("by");
+    }
+
+    @Test
+    void theFirstKeepsItsNameWhileASecondIsAdded() {
+        startAll(() -> StateMachines.of("a", new Text()));
+        restart("n1", named("a", "b", 2));
+        write(machine("n1", "a"), "y");
+        write(machine("n2", "a"), "z");
+        assertAllHave("xyz");
+    }
+
+    @Test
+    void aWrapperThatHidesTheNamesWorks() {
+        startAll(() -> new Hiding(named("a", "b", 0)));
+        write(machine("n1", "b"), "y");
+        cluster.get(cluster.node("n1").snapshot());
+        restart("n1", new Hiding(named("a", "b", 0)));
+        restart("n2", new Hiding(named("a", "b", 0)));
+        IDS.forEach(id -> assertThat(read(machine(id, "b"))).isEqualTo("y"));
+        assertAllHave("x");
+    }
+
+    @Test
+    void theFirstMustStayWrappedAfterTheOthersWereRemoved() {
+        startAll(() -> named("a", "b", 0));
+        write(machine("n1", "b"), "y");
+        cluster.get(cluster.node("n1").snapshot());
+
+        restart("n1", new Text());
+        assertStopped("n1", "the snapshot holds state machines with names");
+        restart("n2", new Text());
+        assertStopped("n2", "the command is for the state machine b");
+
+        restart("n1", StateMachines.of("a", new Text()));
+        restart("n2", StateMachines.of("a", new Text()));
+        assertAllHave("x");
+    }
+
+    @Test
+    void aSnapshotWithAnotherOrderOrOtherNamesIsRefused() {
+        startAll(() -> named("a", "b", 0));
+        write(machine("n1", "b"), "y");
+        cluster.get(cluster.node("n1").snapshot());
+
+        restart("n1", named("b", "a", 0));
+        assertStopped("n1", "the first state machine is a in the snapshot, but b on this server");
+        restart("n1", named("aa", "b", 0));
+        assertStopped("n1", "the first state machine is a in the snapshot, but aa on this server");
+        restart("n1", named("a", "bb", 0));
+        assertStopped("n1", "has a state machine b, and this server has bb instead");
+
+        restart("n1", named("a", "replacement", 2));
+        assertAllHave("x");
+    }
+}
