@@ -122,7 +122,8 @@ class ArchitectureTest {
             "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.DiskWorker",
             "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.GuardedLog",
             "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.WriteQueue",
-            "io.raftkit.spi.SnapshotStore uses io.raftkit.store.NonResumablePartial");
+            "io.raftkit.spi.SnapshotStore uses io.raftkit.store.NonResumablePartial",
+            "io.raftkit.spi.SnapshotStore uses io.raftkit.store.VerifiedState");
 
     /**
      * The internal types of other modules that each module uses, below the root package; {@code *} stands for the
