@@ -4,6 +4,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
@@ -118,9 +119,23 @@ public final class StoreCheck {
         }
         if (state != null) {
             checkSameCluster(state.asSnapshot(), latest, origin);
-        } else if (origin == Origin.UNKNOWN && snapshots.list().stream().noneMatch(each -> vouchesFor(each, latest))) {
+        } else if (origin == Origin.UNKNOWN
+                && namesAnotherIncarnation(latest)
+                && snapshots.list().stream().noneMatch(each -> vouchesFor(each, latest))) {
             throw notOfLog(SNAPSHOT, latest);
         }
+    }
+
+    /**
+     * As does the snapshot of this node's namesake in another cluster. One without this node is no evidence: a node
+     * receives it while it is being added, and may crash before its log follows.
+     */
+    private boolean namesAnotherIncarnation(Snapshot part) {
+        return part.metadata()
+                .configuration()
+                .member(self)
+                .filter(member -> !member.incarnation().equals(Incarnation.UNKNOWN))
+                .isPresent();
     }
 
     /** A recovery begins a new cluster, so the older of the two may still be of the former one. */

@@ -10,10 +10,17 @@ import io.raftkit.fixtures.Text;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.LogId;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.model.Suffrage;
 import io.raftkit.recovery.Survivor;
+import io.raftkit.spi.SnapshotStore;
+import java.io.IOException;
 import java.time.Duration;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
@@ -143,6 +150,26 @@ class StoreCheckTest {
                     .hasMessageContaining("the latest snapshot to cluster " + other.clusterId);
             own.hasEverything();
         }
+    }
+
+    /** The node was removed and is being added again. It crashed before its log followed the snapshot. */
+    @Test
+    void aReceivedSnapshotWithoutThisNodeIsAccepted() throws IOException {
+        Shard own = new Shard(false).fill(5, 5);
+        SnapshotMetadata old = own.snapshots.latest().orElseThrow().metadata();
+        Member other = Member.joining(VirtualCluster.endpoint("n2"), Suffrage.VOTER);
+        Configuration without = old.configuration().with(other).without(NodeId.of("n1"));
+        MemorySnapshotStore onlyTheLatest = new MemorySnapshotStore();
+        LogId later = new LogId(old.lastIncluded().term(), 100);
+        try (SnapshotStore.Writer writer =
+                onlyTheLatest.begin(new SnapshotMetadata(later, 90, without, old.timestamp()))) {
+            writer.commit();
+        }
+
+        RaftNode node = own.start(onlyTheLatest, own.disk);
+
+        cluster.await(() -> node.status().lastApplied() == later.index());
+        assertThat(node.failure()).isEmpty();
     }
 
     @Test
