@@ -100,6 +100,18 @@ public final class Simulation {
         return plan(RunPlan::withLargeSnapshots);
     }
 
+    /**
+     * Sets the {@linkplain io.raftkit.RaftNodeBuilder#applicationVersion application version} that all nodes declare;
+     * default 0. Commands that need a higher version are refused, and so never reach the state machine.
+     */
+    public Simulation applicationVersion(int version) {
+        if (version < 0) {
+            throw new IllegalArgumentException("applicationVersion must not be negative, but is " + version);
+        }
+        systemUnderTest = systemUnderTest.withApplicationVersion(version);
+        return this;
+    }
+
     /** Sets the generator of the commands that clients propose; a command has at most 200 bytes. */
     public Simulation commands(Function<RandomGenerator, Bytes> commands) {
         systemUnderTest = systemUnderTest.withCommands(commands);

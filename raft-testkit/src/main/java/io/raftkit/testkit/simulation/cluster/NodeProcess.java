@@ -117,6 +117,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
                 .builder(node)
                 .config(cluster.settings().config())
                 .newestFeatures(node.newestFeatures())
+                .applicationVersion(cluster.systemUnderTest().applicationVersion())
                 .stateMachine(node.stateDisk().open(cluster.systemUnderTest(), view, cluster.observers()))
                 .log(cluster.systemUnderTest().logs().apply(log))
                 .snapshots(snapshots)

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param stores opens the log store of a node in a directory; null for the simulated store
  * @param logs wraps the log store of a node; only tests of the simulator use this
  * @param oracles selects the enabled oracles; only tests of the simulator disable some
+ * @param applicationVersion the version that all nodes declare
  */
 public record SystemUnderTest(
         Function<Path, StateMachine> machines,
@@ -27,7 +28,8 @@ public record SystemUnderTest(
         Function<RandomGenerator, Bytes> queries,
         @Nullable Function<Path, LogStore> stores,
         UnaryOperator<LogStore> logs,
-        Predicate<Observer> oracles) {
+        Predicate<Observer> oracles,
+        int applicationVersion) {
     /** Returns the built-in state machine with random commands. */
     public static SystemUnderTest standard() {
         return new SystemUnderTest(
@@ -36,31 +38,36 @@ public record SystemUnderTest(
                 random -> Bytes.EMPTY,
                 null,
                 log -> log,
-                oracle -> true);
+                oracle -> true,
+                0);
     }
 
     public SystemUnderTest withMachines(Function<Path, StateMachine> others) {
-        return new SystemUnderTest(others, commands, queries, stores, logs, oracles);
+        return new SystemUnderTest(others, commands, queries, stores, logs, oracles, applicationVersion);
     }
 
     public SystemUnderTest withCommands(Function<RandomGenerator, Bytes> others) {
-        return new SystemUnderTest(machines, others, queries, stores, logs, oracles);
+        return new SystemUnderTest(machines, others, queries, stores, logs, oracles, applicationVersion);
     }
 
     public SystemUnderTest withQueries(Function<RandomGenerator, Bytes> others) {
-        return new SystemUnderTest(machines, commands, others, stores, logs, oracles);
+        return new SystemUnderTest(machines, commands, others, stores, logs, oracles, applicationVersion);
     }
 
     public SystemUnderTest withStores(Function<Path, LogStore> others) {
-        return new SystemUnderTest(machines, commands, queries, others, logs, oracles);
+        return new SystemUnderTest(machines, commands, queries, others, logs, oracles, applicationVersion);
     }
 
     public SystemUnderTest withLogs(UnaryOperator<LogStore> others) {
-        return new SystemUnderTest(machines, commands, queries, stores, others, oracles);
+        return new SystemUnderTest(machines, commands, queries, stores, others, oracles, applicationVersion);
     }
 
     public SystemUnderTest withOracles(Predicate<Observer> others) {
-        return new SystemUnderTest(machines, commands, queries, stores, logs, others);
+        return new SystemUnderTest(machines, commands, queries, stores, logs, others, applicationVersion);
+    }
+
+    public SystemUnderTest withApplicationVersion(int version) {
+        return new SystemUnderTest(machines, commands, queries, stores, logs, oracles, version);
     }
 
     private static Bytes anyBytes(RandomGenerator random) {
