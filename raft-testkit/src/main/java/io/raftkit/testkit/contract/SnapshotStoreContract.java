@@ -204,10 +204,15 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
 
     @Test
     public final void anOlderSnapshotThatIsCommittedLaterIsNotTheLatest() throws IOException {
-        ExpectedSnapshot newer = take(1000, 100);
+        ExpectedSnapshot newer = take(1000L + kept(), 100);
         ExpectedSnapshot.take(opened, ExpectedSnapshot.metadata(200), ExpectedSnapshot.state(10, 1));
         checkLatest(newer);
         newer.checkReadable(LATEST, opened);
+        for (int i = 1; i <= kept(); i++) {
+            take(200 + i, 10);
+        }
+        newer.checkReadable(KEPT, opened);
+        checkLatest(newer);
         reopen();
         checkLatest(newer);
     }

@@ -274,6 +274,27 @@ class CarelessSnapshotStoresTest {
         }
     }
 
+    /** Keeps the two snapshots that were committed last, whatever their indexes. */
+    static final class DeletesByAge extends AtFewPlaces {
+        @Override
+        protected SnapshotStore open(Path directory) throws IOException {
+            return new PlainSnapshotFiles(directory) {
+                private final List<Path> oldestFirst = new ArrayList<>();
+
+                @Override
+                void publish(Path temporary, Snapshot snapshot) throws IOException {
+                    if (oldestFirst.size() == 2) {
+                        Files.delete(oldestFirst.remove(0));
+                    }
+                    super.publish(temporary, snapshot);
+                    newestFirst().stream()
+                            .filter(file -> !oldestFirst.contains(file))
+                            .forEach(oldestFirst::add);
+                }
+            };
+        }
+    }
+
     /** Forgets the length and the checksum that were announced. */
     static final class AnnouncesOnlyTheMetadata extends AtFewPlaces {
         @Override
@@ -402,6 +423,10 @@ class CarelessSnapshotStoresTest {
                 Arguments.of(
                         KeepsWhatWasRead.class,
                         "aSnapshotThatWasReadIsDeletedWithTheNext",
+                        "deletes those with the lowest indexes"),
+                Arguments.of(
+                        DeletesByAge.class,
+                        "anOlderSnapshotThatIsCommittedLaterIsNotTheLatest",
                         "deletes those with the lowest indexes"),
                 Arguments.of(AnnouncesOnlyTheMetadata.class, "aSnapshotIsReceivedPieceByPiece", "announced() returns"),
                 Arguments.of(
