@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications that are modules, with all their libraries on the module path. */
@@ -73,6 +75,22 @@ class ModulePathIT {
         }
 
         assertWorks(project, run(project, REST, flags));
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void epollWorksWithTheFlagsOfTheManual() throws Exception {
+        String manual = Files.readString(SeparateMaven.ROOT.resolve("docs/COMPATIBILITY.md"));
+        Matcher modules = Pattern.compile("\n\\| epoll[^|]*\\| `([^`]+)`").matcher(manual);
+        Matcher access = Pattern.compile("`(--enable-native-access=io[^`]+)`").matcher(manual);
+        assertThat(modules.find()).isTrue();
+        assertThat(access.find()).isTrue();
+        Project project = ALL.alsoRunning("OnEpoll");
+
+        Outcome outcome = run(project, REST, List.of("--add-modules=" + modules.group(1), access.group(1)));
+
+        assertWorks(project, outcome);
+        assertThat(outcome.printed()).doesNotContain("A restricted method");
     }
 
     private static void assertWorks(Project project, Outcome outcome) {
