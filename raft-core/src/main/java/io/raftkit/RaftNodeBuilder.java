@@ -82,7 +82,8 @@ public final class RaftNodeBuilder {
      * voter once it has caught up. Has no effect once the node is a member.
      *
      * @param self the id and address of this node
-     * @param known at least one member of that cluster
+     * @param known members of that cluster. Without any, the node asks nobody, and waits until an administrator adds it
+     *     by {@code changeMembership}
      */
     public RaftNodeBuilder join(Endpoint self, Endpoint... known) {
         return joinAs(Suffrage.LEARNER, self, known);
@@ -193,6 +194,9 @@ public final class RaftNodeBuilder {
      * on any node.
      */
     public RaftNodeBuilder newestFeatures(int value) {
+        if (value < 0) {
+            throw new IllegalArgumentException("newestFeatures must not be negative, but is " + value);
+        }
         if (value > Levels.NEWEST) {
             throw new IllegalArgumentException("this version has features up to " + Levels.NEWEST + ", not " + value);
         }
@@ -206,6 +210,9 @@ public final class RaftNodeBuilder {
      * kind of command, or a new meaning of an old one, comes into force on all nodes at the same entry.
      */
     public RaftNodeBuilder applicationVersion(int value) {
+        if (value < 0) {
+            throw new IllegalArgumentException("applicationVersion must not be negative, but is " + value);
+        }
         levels = new Levels(levels.features(), value);
         return this;
     }

@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
@@ -26,15 +27,17 @@ final class JoinRequests {
     private final Admission admission;
     private final NodeSettings settings;
     private final Peers peers;
+    private final EventReporter events;
 
     /** The refusals that were logged: each is repeated with the next request. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     @Inject
-    JoinRequests(Admission admission, NodeSettings settings, Peers peers) {
+    JoinRequests(Admission admission, NodeSettings settings, Peers peers, EventReporter events) {
         this.admission = admission;
         this.settings = settings;
         this.peers = peers;
+        this.events = events;
     }
 
     /** Adds the proof to this node's own request, and leaves others' as they are. */
@@ -48,7 +51,9 @@ final class JoinRequests {
         NodeId applicant = join.applicant().id();
         if (!join.refusal().isEmpty()) {
             if (applicant.equals(settings.self())) {
-                warnOnce(settings + " may not join: " + from + " says that " + join.refusal());
+                String refusal = from + " says that " + join.refusal();
+                events.joinRefused(refusal);
+                warnOnce(settings + " may not join: " + refusal);
             }
             return false;
         }

@@ -68,6 +68,14 @@ class JoinRequestsTest {
                 "n4", builder -> builder.admission(new Password(password)).join(endpoint("n4"), endpoint(through)));
     }
 
+    private void addAsAdministrator() {
+        NodeStatus status = cluster.leader().status();
+        cluster.get(cluster.leader()
+                .changeMembership(
+                        status.configuration().with(Member.joining(endpoint("n4"), Suffrage.LEARNER)),
+                        status.configurationIndex()));
+    }
+
     private boolean isMember(NodeId id) {
         return cluster.leader().status().configuration().concerns(id);
     }
@@ -90,14 +98,46 @@ class JoinRequestsTest {
     }
 
     @Test
+    void healthOfARefusedServerGivesTheReasonUntilItIsAdded() {
+        RaftNode joining = join("wrong", cluster.leaderId());
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        assertThat(joining.health().reason()).contains("n4 may not join", "it needs the password");
+
+        addAsAdministrator();
+
+        cluster.await(() -> joining.health().isReady());
+    }
+
+    @Test
+    void healthOfAServerWithALowerLevelGivesTheReasonOfTheLeader() {
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        String through = cluster.follower("n1", "n2", "n3");
+        RaftNode joining = cluster.start(
+                "n4",
+                builder -> builder.admission(new Password("right"))
+                        .newestFeatures(0)
+                        .join(endpoint("n4"), endpoint(through)));
+
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+
+        assertThat(joining.health().reason()).contains("start it with the version of the members");
+    }
+
+    @Test
     void serverThatAnAdministratorHasAddedNeedsNoPassword() {
-        NodeStatus status = cluster.leader().status();
-        cluster.get(cluster.leader()
-                .changeMembership(
-                        status.configuration().with(Member.joining(endpoint("n4"), Suffrage.LEARNER)),
-                        status.configurationIndex()));
+        addAsAdministrator();
 
         RaftNode joining = join("none", cluster.leaderId());
+
+        cluster.await(() -> joining.status().role() == ServerRole.FOLLOWER);
+    }
+
+    @Test
+    void serverWithoutAContactWaitsUntilAnAdministratorAddsIt() {
+        RaftNode joining = cluster.start("n4", builder -> builder.join(endpoint("n4")));
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+
+        addAsAdministrator();
 
         cluster.await(() -> joining.status().role() == ServerRole.FOLLOWER);
     }

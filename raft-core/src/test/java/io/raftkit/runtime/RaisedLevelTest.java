@@ -138,4 +138,12 @@ class RaisedLevelTest {
                         cluster.get(leader.changeMembership(target.withLeaseMillis(100), before.configurationIndex())))
                 .hasCauseInstanceOf(ConfigurationConflictException.class);
     }
+
+    @Test
+    void negativeLevelIsRefusedByTheNameOfItsSetting() {
+        assertThatThrownBy(() -> RaftNode.builder().newestFeatures(-1))
+                .hasMessage("newestFeatures must not be negative, but is -1");
+        assertThatThrownBy(() -> RaftNode.builder().applicationVersion(-1))
+                .hasMessage("applicationVersion must not be negative, but is -1");
+    }
 }

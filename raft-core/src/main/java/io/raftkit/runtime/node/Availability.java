@@ -27,6 +27,9 @@ public final class Availability {
     /** Why this node cannot become a member, and what to do; null if there is no obstacle. */
     private volatile @Nullable String obstacle;
 
+    /** The last refusal of this node's request to join; null if there was none. Counts only for a newcomer. */
+    private volatile @Nullable String refusal;
+
     private volatile boolean isDiskFull;
     private volatile boolean isLeaderKnown;
 
@@ -72,6 +75,10 @@ public final class Availability {
 
     void obstacleGone() {
         obstacle = null;
+    }
+
+    void joinRefused(String reason) {
+        refusal = reason;
     }
 
     void diskFull() {
@@ -132,6 +139,10 @@ public final class Availability {
         }
         if (role != ServerRole.NEWCOMER) {
             return null;
+        }
+        String refused = refusal;
+        if (refused != null) {
+            return settings + " may not join: " + refused;
         }
         return settings.joinAs() == null
                 ? settings + " is new, and the first election waits until all of " + settings.members()

@@ -127,6 +127,11 @@ public final class EventReporter {
         callListener(() -> listener.notAMember(cluster));
     }
 
+    /** Records why this node's request to join was refused. The caller logs it, because refusals repeat. */
+    public void joinRefused(String reason) {
+        availability.joinRefused(reason);
+    }
+
     public void removed(long configurationIndex) {
         availability.removed();
         LOG.warn("{} was removed from its cluster by entry {}: it can be stopped now", settings, configurationIndex);
