@@ -143,6 +143,7 @@ final class ReleasedTypes {
             @JsonProperty(access = JsonProperty.Access.READ_ONLY)
             Runnable shown) {}
 
+    @SuppressWarnings("NullAway.Init") // Jackson sets the fields
     static final class Outer {
         public Inner inner;
 
@@ -152,6 +153,7 @@ final class ReleasedTypes {
         }
     }
 
+    @SuppressWarnings("NullAway.Init") // Jackson sets the fields
     static final class Flat {
         public int id;
 
