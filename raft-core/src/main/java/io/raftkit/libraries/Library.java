@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 public enum Library {
     PROTOBUF(
             "protobuf-java",
-            "3.25 to 4.36, except 4.26.0 to 4.27.4",
+            "3.25 to 4.36, except 4.26.0 to 4.27.3",
             "com.google.protobuf.",
             "protobuf-java CodedInputStream"),
     NETTY(

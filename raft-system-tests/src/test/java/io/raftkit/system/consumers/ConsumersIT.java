@@ -46,7 +46,7 @@ class ConsumersIT {
                     "io.micrometer:micrometer-bom:1.18.0")
             .dependingOn(JACKSON_3 + "3.2.4");
     private static final Project COORDINATION = node("coordination", "raft-coordination")
-            .managing("com.google.protobuf:protobuf-java:4.27.5", "io.netty:netty-bom:4.2.0.Final")
+            .managing("com.google.protobuf:protobuf-java:4.27.4", "io.netty:netty-bom:4.2.0.Final")
             .dependingOn(JACKSON_3 + "3.0.0")
             .alsoRunning("StateWithoutLibraries", "TypedCommand");
     private static final Project UNLOADED = node("unloaded", NODE).dependingOn("raft-client");
