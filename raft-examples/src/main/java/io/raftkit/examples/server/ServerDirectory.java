@@ -109,9 +109,10 @@ final class ServerDirectory implements AutoCloseable {
                 directory.close();
                 throw e;
             }
-        } catch (FileAlreadyExistsException e) {
-            throw new BadInputException(path + " is a file: name a directory with --data", e);
         } catch (IOException e) {
+            if (e instanceof FileAlreadyExistsException && Files.exists(path)) {
+                throw new BadInputException(path + " is a file: name a directory with --data", e);
+            }
             throw new BadInputException(
                     "cannot write the data directory " + path + " (" + ErrorText.of(e)
                             + "): allow this user to write there, or name another directory with --data",
