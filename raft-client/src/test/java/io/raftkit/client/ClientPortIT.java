@@ -20,6 +20,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
 import io.raftkit.session.SessionRequest;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,9 +113,12 @@ class ClientPortIT {
                 .hasMessageContaining("may not administer the cluster");
     }
 
-    /** Its log may lack the entry that says so. */
+    /** Its log may lack the entry that says so. Feature level 1 begins only with the first session. */
     @Test
     void aServerThatDoesNotKnowOfSessionsSendsClientsToTheLeader() throws Exception {
+        cluster.close();
+        cluster =
+                new ServedCluster(id -> ClientPortOptions.DEFAULTS.tokens(READ, WRITE), Supplier::get, Levels.SESSIONS);
         String follower = cluster.follower();
         try (RawClient raw = new RawClient(follower)) {
             raw.greet(new Hello(NodeId.of(follower), ClusterId.NONE, WRITE));

@@ -5,6 +5,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.StateMachine;
@@ -78,7 +79,16 @@ final class ServedCluster implements AutoCloseable {
 
     /** {@code machine} makes the state machine of a node from new texts. */
     ServedCluster(Function<String, ClientPortOptions> options, Function<Supplier<StateMachine>, StateMachine> machine) {
-        this.nodes = TestCluster.start(3, () -> machine.apply(Text::new));
+        this(options, machine, Levels.NEWEST);
+    }
+
+    ServedCluster(
+            Function<String, ClientPortOptions> options,
+            Function<Supplier<StateMachine>, StateMachine> machine,
+            int newestFeatures) {
+        this.nodes = TestCluster.builder(3, id -> machine.apply(Text::new))
+                .configure((id, node) -> node.newestFeatures(newestFeatures))
+                .start();
         this.options = options;
         for (String id : List.of("n1", "n2", "n3")) {
             addresses.put(id, LoopbackPorts.endpoint(NodeId.of(id)));

@@ -21,6 +21,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -231,7 +232,7 @@ class NodeCallersIT {
                 if (node.status().configuration().concerns(self.id())) {
                     return Optional.of(true);
                 }
-                send(new Message.Join(self).with(admission.proof(self)));
+                send(new Message.Join(self, new Levels(Levels.NEWEST, 0), admission.proof(self), "", false));
                 return answer(Message.Join.class, refusal -> true).map(refusal -> false);
             });
         }
