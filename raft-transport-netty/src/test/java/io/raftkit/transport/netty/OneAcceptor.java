@@ -4,6 +4,7 @@ import static io.raftkit.transport.netty.Messages.N1;
 import static io.raftkit.transport.netty.Messages.membership;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -82,9 +83,17 @@ abstract class OneAcceptor {
     }
 
     EmbeddedChannel connect(Acceptor to) {
-        EmbeddedChannel channel = new EmbeddedChannel(to);
+        EmbeddedChannel channel = new EmbeddedChannel(new FrozenTime(), to);
         channels.add(channel);
         return channel;
+    }
+
+    /** Stops the clock before the next handler sets its timers. Otherwise time also passes by itself. */
+    private static final class FrozenTime extends ChannelInitializer<EmbeddedChannel> {
+        @Override
+        protected void initChannel(EmbeddedChannel channel) {
+            channel.freezeTime();
+        }
     }
 
     static void write(EmbeddedChannel channel, Bytes first, Bytes second) {
