@@ -16,8 +16,11 @@ public final class OracleSelection {
                 || oracle instanceof TermNeverDecreases);
     }
 
-    /** Whether an oracle only passes on what the nodes themselves report about their checksums. */
+    /**
+     * Whether an oracle only passes on what the nodes themselves report about their checksums, or keeps the committed
+     * log, which the simulation needs and which looks at no result.
+     */
     public static boolean reportsChecksums(Observer oracle) {
-        return oracle instanceof EqualChecksums;
+        return oracle instanceof EqualChecksums || oracle instanceof CommittedLog;
     }
 }
