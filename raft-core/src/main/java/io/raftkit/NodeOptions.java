@@ -36,7 +36,7 @@ public record NodeOptions(NodeId id, List<Endpoint> members, RaftConfig config, 
      * Options for a node that {@linkplain RaftNodeBuilder#join joins} an existing cluster.
      *
      * @param self this node, as {@code id=address}
-     * @param known members of that cluster, as {@code id=address}. Without any, the node asks nobody, and waits until
+     * @param known members of that cluster, as {@code id=address}. Without any, the node only waits until
      *     an administrator adds it by {@code changeMembership}
      */
     public static NodeOptions join(String self, String... known) {

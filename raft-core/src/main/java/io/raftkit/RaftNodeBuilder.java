@@ -82,7 +82,7 @@ public final class RaftNodeBuilder {
      * voter once it has caught up. Has no effect once the node is a member.
      *
      * @param self the id and address of this node
-     * @param known members of that cluster. Without any, the node asks nobody, and waits until an administrator adds it
+     * @param known members of that cluster. Without any, the node only waits until an administrator adds it
      *     by {@code changeMembership}
      */
     public RaftNodeBuilder join(Endpoint self, Endpoint... known) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * followers for that run alone, until it can name the minority.
  *
  * <p>A member that was named is not compared again: it would differ in most later runs. If that is the leader, it
- * compares nobody.
+ * compares no checksums.
  */
 final class LeaderComparison {
     /** How long a mismatch waits for members that lag or are down, if it has no majority without them. */
