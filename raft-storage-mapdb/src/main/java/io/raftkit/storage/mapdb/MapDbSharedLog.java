@@ -48,7 +48,7 @@ public final class MapDbSharedLog implements SharedLog {
     /**
      * A log in {@code directory}, which is created when the host starts if it does not exist.
      *
-     * @throws StorageException if the path exists and is no directory
+     * @throws io.raftkit.error.StorageException if the path exists and is no directory
      */
     public static MapDbSharedLog open(Path directory) {
         return open(directory, MapDbOptions.defaults());
@@ -137,7 +137,7 @@ public final class MapDbSharedLog implements SharedLog {
     /**
      * {@inheritDoc}
      *
-     * @throws StorageException if a queued write could not be made durable
+     * @throws io.raftkit.error.StorageException if a queued write could not be made durable
      */
     @Override
     public void close() {
