@@ -44,8 +44,8 @@ public final class CostProfiler implements InternalProfiler {
             results.add(new ScalarResult(CPU, micros, "us/op", AggregationPolicy.AVG));
         }
         ProcessCosts costs = now.since(judged);
-        if (costs.nanos() >= MIN_NANOS && costs.foreignCpuPercent() >= 0) {
-            results.add(new ScalarResult(OTHERS, costs.foreignCpuPercent(), "% of a core", AggregationPolicy.MAX));
+        if (costs.nanos() >= MIN_NANOS && costs.machineCpuNanos() >= 0) {
+            results.add(new ScalarResult(OTHERS, costs.judgeOtherLoad(), "% of a core", AggregationPolicy.MAX));
             judged = now;
         }
         return results;

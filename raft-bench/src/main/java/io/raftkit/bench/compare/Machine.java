@@ -8,10 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -38,22 +34,9 @@ record Machine(
         double fsyncMicrosMedian,
         double fsyncMicrosP99,
         double loadAverage) {
-    private static final Path PROC_STAT = Path.of("/proc/stat");
     private static final int BLOCK = 256;
     private static final int SYNCS = 2000;
     private static final double NANOS_PER_MICRO = 1000;
-
-    /** The process id of the parent of all threads of the Linux kernel. */
-    private static final long KTHREADD = 2;
-
-    /** Columns of {@code /proc/stat}: user, nice, system, irq, softirq, and steal (time that the host took). */
-    private static final int[] CPU_COLUMNS = {1, 2, 3, 6, 7, 8};
-
-    /** Fields after the name in {@code /proc/self/stat}: user and system time, its own and that of ended children. */
-    private static final int[] OWN_CPU_FIELDS = {11, 12, 13, 14};
-
-    /** {@code /proc/stat} counts in units of 10 ms, independent of the kernel's timer frequency. */
-    private static final long NANOS_PER_TICK = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Describes this machine, and times {@value #SYNCS} synced writes in {@code directory}. */
     static Machine inspect(Path directory) throws IOException {
@@ -105,49 +88,5 @@ record Machine(
             return fallback;
         }
         return fallback;
-    }
-
-    /**
-     * Processor time that all processes have used since the machine's start, and that its host has taken; -1 if the
-     * kernel does not provide it. Threads of the kernel do not count: on an idle machine, they write for the benchmark.
-     */
-    static long cpuNanos() {
-        try {
-            List<String> lines = Files.readAllLines(PROC_STAT);
-            String[] ticks = lines.get(0).strip().split("\\s+", -1);
-            long used = 0;
-            for (int column : CPU_COLUMNS) {
-                used += Long.parseLong(ticks[column]);
-            }
-            return used * NANOS_PER_TICK - kernelThreadNanos();
-        } catch (IOException e) {
-            return -1;
-        }
-    }
-
-    /** Like {@link #cpuNanos}, without this process and its descendants that have ended; 0 if unknown. */
-    static long otherCpuNanos() {
-        try {
-            String stat = Files.readString(Path.of("/proc/self/stat"));
-            String[] fields = stat.substring(stat.lastIndexOf(") ") + 2).split(" ", -1);
-            long own = IntStream.of(OWN_CPU_FIELDS)
-                    .mapToLong(field -> Long.parseLong(fields[field]))
-                    .sum();
-            return cpuNanos() - own * NANOS_PER_TICK;
-        } catch (IOException e) {
-            return 0;
-        }
-    }
-
-    /** 0 in a container, which does not see these threads. */
-    private static long kernelThreadNanos() {
-        if (!field(Path.of("/proc/" + KTHREADD + "/status"), "Name", "").equals("kthreadd")) {
-            return 0;
-        }
-        return ProcessHandle.of(KTHREADD).stream()
-                .flatMap(ProcessHandle::children)
-                .mapToLong(thread ->
-                        thread.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
-                .sum();
     }
 }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param collections number of garbage collections, young and full
  * @param collectionMillis total duration of the garbage collections
  * @param fullCollections number of full garbage collections
- * @param foreignCpuPercent processor time of all other processes, in percent of one core; -1 if unknown
+ * @param foreignCpuPercent processor time of other processes and guests, in percent of one core; -1 if unknown
+ * @param stolenPercent all processor time that a hypervisor took, in percent of one core; omitted if it is 0
  * @param leaderChanges how often the leader changed under load; requests that failed were sent again. {@code
  *     results.json} omits it if it is 0
  * @param failure why the measurement failed; {@code null} if it succeeded
@@ -40,6 +41,7 @@ record Measurement(
         long collectionMillis,
         long fullCollections,
         double foreignCpuPercent,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) double stolenPercent,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int leaderChanges,
         @Nullable String failure) {
 
@@ -73,13 +75,14 @@ record Measurement(
                 costs.collections(),
                 costs.collectionMillis(),
                 costs.fullCollections(),
-                costs.foreignCpuPercent(),
+                costs.judgeOtherLoad(),
+                100.0 * costs.stolenNanos() / costs.nanos(),
                 0,
                 null);
     }
 
     static Measurement failed(Scenario scenario, int round, String failure) {
-        return new Measurement(scenario, round, 0, Latency.NONE, Latency.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0, failure);
+        return new Measurement(scenario, round, 0, Latency.NONE, Latency.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0, 0, failure);
     }
 
     boolean succeeded() {
@@ -109,6 +112,7 @@ record Measurement(
                 collectionMillis,
                 fullCollections,
                 foreignCpuPercent,
+                stolenPercent,
                 changes,
                 failure);
     }

@@ -42,7 +42,7 @@ public final class PerformanceCommand implements Callable<Integer> {
             names = "--other-load",
             paramLabel = "PERCENT",
             description = "Repeats a run during which other processes used more of a core.")
-    private double otherLoad = ReportTables.FOREIGN_CPU_LIMIT;
+    private double otherLoad = OtherLoad.LIMIT;
 
     @Option(names = "--attempts", paramLabel = "N", description = "Starts of a run before its section is given up.")
     private int attempts = 3;
@@ -129,7 +129,8 @@ public final class PerformanceCommand implements Callable<Integer> {
                 new ArrayList<>(List.of(java, "-cp", System.getProperty("java.class.path"), "io.raftkit.bench.Main"));
         command.addAll(arguments);
         long begin = System.nanoTime();
-        long before = Machine.otherCpuNanos();
+        long used = ProcessorTime.usedByOthersNanos();
+        long stolen = ProcessorTime.stolenNanos();
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -147,7 +148,11 @@ public final class PerformanceCommand implements Callable<Integer> {
         if (process.exitValue() != 0) {
             throw new FailedException("exit code " + process.exitValue());
         }
-        return 100.0 * (Machine.otherCpuNanos() - before) / (System.nanoTime() - begin);
+        return OtherLoad.of(
+                        ProcessorTime.usedByOthersNanos() - used,
+                        ProcessorTime.stolenNanos() - stolen,
+                        System.nanoTime() - begin)
+                .judge();
     }
 
     private static void kill(Process process) {

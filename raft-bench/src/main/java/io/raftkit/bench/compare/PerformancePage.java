@@ -88,6 +88,11 @@ final class PerformancePage {
                         ? "?"
                         : Figures.text("%.2f", RoundStatistics.Spread.of(syncs).median()));
         values.put("load", Figures.text("%.0f", load));
+        double[] stolen = reports.stream()
+                .flatMap(each -> each.measurements().stream())
+                .mapToDouble(Measurement::stolenPercent)
+                .toArray();
+        values.put("stolen", stolen.length == 0 ? "?" : ReportTables.format("%.0f", RoundStatistics.Spread.of(stolen)));
     }
 
     /** Without the padding of the console, which would make each line as long as the longest. */

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * @param collections number of garbage collections, young and full
  * @param collectionMillis total duration of the garbage collections
  * @param fullCollections number of full garbage collections
- * @param machineCpuNanos processor time of all processes on this machine, see {@link Machine#cpuNanos}; -1 if unknown
+ * @param machineCpuNanos processor time of all processes on this machine; -1 if unknown
+ * @param stolenNanos processor time that a hypervisor has taken
  */
 record ProcessCosts(
         long nanos,
@@ -30,7 +31,8 @@ record ProcessCosts(
         long collections,
         long collectionMillis,
         long fullCollections,
-        long machineCpuNanos) {
+        long machineCpuNanos,
+        long stolenNanos) {
 
     static ProcessCosts now(Setup setup) {
         ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
@@ -56,7 +58,15 @@ record ProcessCosts(
             written += writtenBytes(other);
         }
         return new ProcessCosts(
-                System.nanoTime(), cpu, written, allocated, collections, millis, full, Machine.cpuNanos());
+                System.nanoTime(),
+                cpu,
+                written,
+                allocated,
+                collections,
+                millis,
+                full,
+                ProcessorTime.usedNanos(),
+                ProcessorTime.stolenNanos());
     }
 
     /** The launcher, which runs the proxies, and the other members, which it has started. */
@@ -83,11 +93,14 @@ record ProcessCosts(
                 collections - before.collections,
                 collectionMillis - before.collectionMillis,
                 fullCollections - before.fullCollections,
-                machineCpuNanos < 0 ? -1 : machineCpuNanos - before.machineCpuNanos);
+                machineCpuNanos < 0 ? -1 : machineCpuNanos - before.machineCpuNanos,
+                stolenNanos - before.stolenNanos);
     }
 
-    /** Processor time of all other processes, in percent of one core; -1 if unknown. */
-    double foreignCpuPercent() {
-        return machineCpuNanos < 0 ? -1 : Math.max(0, 100.0 * (machineCpuNanos - cpuNanos) / nanos);
+    /** The result of {@link OtherLoad#judge()}, which may take a second; -1 if unknown. */
+    double judgeOtherLoad() {
+        return machineCpuNanos < 0
+                ? -1
+                : OtherLoad.of(machineCpuNanos - cpuNanos, stolenNanos, nanos).judge();
     }
 }

@@ -18,9 +18,6 @@ final class ReportTables {
     /** Number of columns that refer to requests. They are empty for an idle cluster. */
     private static final int REQUEST_COLUMNS = 7;
 
-    /** Processor time of other processes, in percent of a core, above which results are not to be trusted. */
-    static final double FOREIGN_CPU_LIMIT = 10;
-
     /** The columns of the results, each with its explanation. */
     private static final Map<String, String> COLUMNS = columns();
 
@@ -38,7 +35,8 @@ final class ReportTables {
         columns.put("bytes/request", "heap that the measuring JVM, with its nodes, allocates for each request");
         columns.put("CPU %", "processor time of all nodes and the load generator, in percent of one core");
         columns.put("full GCs", "full garbage collections, which stop all nodes; the highest number in a round");
-        columns.put("others' CPU %", "processor time of all other processes, in percent of one core");
+        columns.put("others' CPU %", "processor time of other processes and virtual machines, in percent of one core");
+        columns.put("stolen %", "processor time that the hypervisor took, also to emulate the disk for this run");
         columns.put("leader changes", "elections under load, in all rounds; failed requests were sent again");
         return columns;
     }
@@ -146,7 +144,7 @@ final class ReportTables {
 
     /** The same for the most that other processes used, in percent of a core. */
     static Optional<String> warning(double most) {
-        return most <= FOREIGN_CPU_LIMIT
+        return most <= OtherLoad.LIMIT
                 ? Optional.empty()
                 : Optional.of(format(
                         "Other processes used up to %.0f %% of a core during the measurements: do not trust these"
@@ -171,12 +169,14 @@ final class ReportTables {
 
     private static List<String> processCells(RoundStatistics rounds) {
         double foreignCpuPercent = rounds.median(Measurement::foreignCpuPercent);
+        double stolenPercent = rounds.median(Measurement::stolenPercent);
         int leaderChanges =
                 rounds.rounds().stream().mapToInt(Measurement::leaderChanges).sum();
         return List.of(
                 format("%.1f", rounds.median(Measurement::cpuPercent)),
                 format("%.0f", rounds.spread(Measurement::fullCollections).max()),
                 foreignCpuPercent < 0 ? "unknown" : format("%.0f", foreignCpuPercent),
+                stolenPercent == 0 ? "" : format("%.0f", stolenPercent),
                 leaderChanges == 0 ? "" : String.valueOf(leaderChanges));
     }
 

@@ -77,7 +77,7 @@ class PerformancePageTest {
         for (Scenario scenario : scenarios) {
             double rate = RATES.getOrDefault(name, 40_000);
             points.add(new Measurement(
-                    scenario, 1, rate, LATENCY, LATENCY, 9, 190, 2000, 980, 0, 0, 0, otherLoad, 0, null));
+                    scenario, 1, rate, LATENCY, LATENCY, 9, 190, 2000, 980, 0, 0, 0, otherLoad, 17, 0, null));
         }
         Machine machine = new Machine("JDK 17", cores, "Xeon", 1 << 30, "Linux", "ext4", 150, 300, 0);
         RaftLibrary.Settings settings = new RaftLibrary.Settings("1", "sync", "TCP", "none", "settings of " + name);
@@ -137,7 +137,7 @@ class PerformancePageTest {
         otherLoads.addAll(List.of(1.0, 11.0));
         results().measure(section("reads"), this::run, LIMITS);
         assertThat(started).containsExactly("raftkit", "jraft", "jraft", "microraft", "jraft", "microraft", "raftkit");
-        assertThat(publish()).contains("took at most 1 % of a core");
+        assertThat(publish()).contains("took at most 1 % of a core", "stole 17 %");
     }
 
     @Test

@@ -116,8 +116,8 @@ class ReportTest {
     @Test
     void idleClusterHasNoResultsPerRequest() {
         Scenario idle = scenario("a", 0).withWorkload("idle");
-        Report report = report(List.of(
-                new Measurement(idle, 1, 0, Latency.NONE, Latency.NONE, 27_000, 2.7, 9_999, 0, 0, 0, 0, -1, 0, null)));
+        Report report = report(List.of(new Measurement(
+                idle, 1, 0, Latency.NONE, Latency.NONE, 27_000, 2.7, 9_999, 0, 0, 0, 0, -1, 0, 0, null)));
         assertThat(ReportTables.text(report))
                 .contains("no requests", "2.7", "unknown")
                 .doesNotContain("27,000", "9,999");
@@ -162,7 +162,7 @@ class ReportTest {
     void processorTimeOfOtherProcessesIsAWarning() {
         Measurement quiet = measured("a", 1, 300);
         Measurement disturbed =
-                new Measurement(scenario("a", 16), 2, 200, LATENCY, LATENCY, 10, 100, 1000, 0, 0, 0, 0, 85, 0, null);
+                new Measurement(scenario("a", 16), 2, 200, LATENCY, LATENCY, 10, 100, 1000, 0, 0, 0, 0, 85, 0, 0, null);
 
         assertThat(ReportTables.warning(report(List.of(quiet)))).isEmpty();
         assertThat(ReportPage.of(report(List.of(quiet, disturbed))))
@@ -242,6 +242,6 @@ class ReportTest {
 
     private static Measurement measured(String library, int round, double perSecond) {
         return new Measurement(
-                scenario(library, 16), round, perSecond, LATENCY, LATENCY, 10, 100, 1000, 0, 0, 0, 0, 0, 0, null);
+                scenario(library, 16), round, perSecond, LATENCY, LATENCY, 10, 100, 1000, 0, 0, 0, 0, 0, 0, 0, null);
     }
 }
