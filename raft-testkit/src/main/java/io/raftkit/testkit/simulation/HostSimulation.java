@@ -42,6 +42,7 @@ public final class HostSimulation {
     private @Nullable String replay;
     private int hosts;
     private int groups;
+    private int commandBytes;
 
     private HostSimulation(long seed) {
         this.seed = seed;
@@ -58,9 +59,15 @@ public final class HostSimulation {
         return this;
     }
 
-    /** Sets the generator of the commands that clients propose; a command has at most 200 bytes. */
+    /** Sets the generator of the commands that clients propose, each within {@link #maxCommandBytes}. */
     public HostSimulation commands(Function<RandomGenerator, Bytes> commands) {
         application = application.withCommands(commands);
+        return this;
+    }
+
+    /** Sets the length of the longest command, as {@link Simulation#maxCommandBytes} does. */
+    public HostSimulation maxCommandBytes(int bytes) {
+        commandBytes = Simulation.checkCommandBytes(bytes);
         return this;
     }
 
@@ -127,7 +134,7 @@ public final class HostSimulation {
         SplittableRandom random = new SplittableRandom(seed);
         Deployment deployment = new Deployment(
                 seed,
-                HostPlan.draw(random.split(), hosts, groups),
+                HostPlan.draw(random.split(), hosts, groups).withCommandsOf(commandBytes),
                 new HostsUnderTest(application, log, expectation),
                 replay == null ? Replay.command(seed, "") : replay,
                 random.split());

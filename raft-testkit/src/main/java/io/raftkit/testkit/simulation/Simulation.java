@@ -112,10 +112,26 @@ public final class Simulation {
         return this;
     }
 
-    /** Sets the generator of the commands that clients propose; a command has at most 200 bytes. */
+    /** Sets the generator of the commands that clients propose, each within {@link #maxCommandBytes}. */
     public Simulation commands(Function<RandomGenerator, Bytes> commands) {
         systemUnderTest = systemUnderTest.withCommands(commands);
         return this;
+    }
+
+    /**
+     * Sets the length of the longest command, up to 1 MiB; default 200. The limits of the nodes are small, so that a run
+     * reaches them. A longer command fails the run.
+     */
+    public Simulation maxCommandBytes(int bytes) {
+        checkCommandBytes(bytes);
+        return plan(plan -> plan.withCommandsOf(bytes));
+    }
+
+    static int checkCommandBytes(int bytes) {
+        if (bytes < 1 || bytes > 1 << 20) {
+            throw new IllegalArgumentException("maxCommandBytes must be 1 byte to 1 MiB, but is " + bytes);
+        }
+        return bytes;
     }
 
     /** Sets the generator of the queries that clients send. */

@@ -28,6 +28,9 @@ public record ClusterSettings(
             new SimulatedNetwork.Conditions(100 * MICRO, MILLI, 0, 0, 0, 0, true);
     private static final DiskConditions HEALTHY_DISK = new DiskConditions(MILLI / 2, 0, 0, 0, 2);
 
+    /** Room for what the simulator and a session add to a command. */
+    private static final int COMMAND_HEADERS = 56;
+
     /** Returns settings with a fast network, fast disks, exact clocks and no losses. */
     public static ClusterSettings healthy(int members) {
         RaftConfig config = RaftConfig.builder()
@@ -41,6 +44,16 @@ public record ClusterSettings(
     /** Replaces the configuration of the nodes. */
     public ClusterSettings with(RaftConfig other) {
         return new ClusterSettings(members, spares, other, network, disk, jitterNanos, drift);
+    }
+
+    /** Raises the limits of the nodes as far as a user's command of this length needs. */
+    public ClusterSettings withCommandsOf(int bytes) {
+        int longest = Math.max(config.maxCommandBytes(), bytes + COMMAND_HEADERS);
+        return with(config.toBuilder()
+                .maxCommandBytes(longest)
+                .maxUncommittedBytes(Math.max(config.maxUncommittedBytes(), longest))
+                .maxPendingBytes(Math.max(config.maxPendingBytes(), longest))
+                .build());
     }
 
     /** Replaces the number of initial members. */

@@ -78,6 +78,11 @@ public record HostPlan(
                 faults);
     }
 
+    /** Allows commands of this length. */
+    public HostPlan withCommandsOf(int bytes) {
+        return new HostPlan(settings.withCommandsOf(bytes), limits, groups, mostMembers, faultNanos, faults);
+    }
+
     private static HostLimits limits(SplittableRandom random) {
         HostLimits usual = HostLimits.DEFAULTS;
         return HostLimits.builder()

@@ -129,6 +129,11 @@ public record RunPlan(
         return with(settings.with(larger), clients, durationNanos);
     }
 
+    /** Allows commands of this length. */
+    public RunPlan withCommandsOf(int bytes) {
+        return with(settings.withCommandsOf(bytes), clients, durationNanos);
+    }
+
     /** Ends the fault phase at this virtual time. */
     public RunPlan until(long nanos) {
         return with(settings, clients, nanos - stateTriggered.extraNanos());
