@@ -14,8 +14,11 @@ import io.raftkit.spi.StateMachine;
 import io.raftkit.transport.netty.TlsOptions;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.StringUtils;
 
 /** The node in this process, or the client of other nodes, with the {@link Coordination} that uses it. */
@@ -28,6 +31,8 @@ final class ClusterLink implements AutoCloseable {
      * rolling upgrade can add it.
      */
     private static final int APPLICATION_SINCE = 1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterLink.class);
 
     private final Coordination coordination;
     private final @Nullable RaftClient client;
@@ -66,6 +71,13 @@ final class ClusterLink implements AutoCloseable {
         if (StringUtils.hasText(given.id()) || given.statefulSet() != null) {
             throw SetupException.of(
                     "servers", "is for an application without a node: remove it, or id and stateful-set");
+        }
+        Set<String> unused = NodeProperties.onlyForANode(given);
+        if (!unused.isEmpty()) { // no failure: applications with and without a node may share one file
+            LOG.warn(
+                    "{} is set, so this instance has no node, and ignores {}. Remove these, or replace servers by id",
+                    SetupException.property("servers"),
+                    unused);
         }
         ClientOptions options = clientOptions(given, tls);
         RaftClient client = SetupException.using(

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -59,10 +60,23 @@ final class NodeProperties {
         } else {
             addCluster(given, hostName, all);
         }
-        put(all, "election-timeout", given.electionTimeout());
         put(all, "request-timeout", given.requestTimeout());
-        given.settings().forEach((name, value) -> all.put("settings." + name, value));
+        addTuning(given, all);
         return all;
+    }
+
+    /** The names of the given properties that have no effect without a node. */
+    static Set<String> onlyForANode(CoordinationProperties given) {
+        Map<String, String> all = new LinkedHashMap<>();
+        put(all, "directory", given.directory());
+        addNetwork(given, all);
+        addTuning(given, all);
+        return all.keySet();
+    }
+
+    private static void addTuning(CoordinationProperties given, Map<String, String> all) {
+        put(all, "election-timeout", given.electionTimeout());
+        given.settings().forEach((name, value) -> all.put("settings." + name, value));
     }
 
     private static void addCluster(CoordinationProperties given, @Nullable String hostName, Map<String, String> all) {
@@ -77,6 +91,11 @@ final class NodeProperties {
         }
         all.put("directory", directory(given));
         all.put("foreign-files", "true"); // the directory may be shared with the application
+        addNetwork(given, all);
+        put(all, "plain-text", given.plainText() && given.tls() == null);
+    }
+
+    private static void addNetwork(CoordinationProperties given, Map<String, String> all) {
         put(all, "members", given.members());
         put(all, "cluster-file", given.clusterFile());
         put(all, "join", given.join());
@@ -89,7 +108,6 @@ final class NodeProperties {
         put(all, "admin-token-file", given.adminTokenFile());
         put(all, "client-token-file", given.clientTokenFile());
         put(all, "join-token-file", given.joinTokenFile());
-        put(all, "plain-text", given.plainText() && given.tls() == null);
     }
 
     private static String directory(CoordinationProperties given) {

@@ -69,6 +69,15 @@ class PropertiesIT {
     }
 
     @Test
+    void propertiesOfANodeAreNamedAsUnusedByAClient() {
+        String client = "servers=n1=" + Applications.address() + " plain-text=true request-timeout=5s";
+
+        with(client + " members=n1=:7000 clients=:7100 settings.keep=3")
+                .run(context -> assertThat(NodeProperties.onlyForANode(context.getBean(CoordinationProperties.class)))
+                        .containsExactly("members", "clients", "settings.keep"));
+    }
+
+    @Test
     void misspeltPropertyFailsTheStart() {
         with("in-memroy=true")
                 .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("in-memroy"));
