@@ -38,8 +38,9 @@ public enum AdapterKind {
 
     private AdapterFactory load(String name) {
         try {
-            if (Class.forName(name).getConstructor().newInstance() instanceof AdapterFactory factory) {
-                return factory;
+            Class<?> type = Class.forName(name);
+            if (AdapterFactory.class.isAssignableFrom(type)) {
+                return type.asSubclass(AdapterFactory.class).getConstructor().newInstance();
             }
             throw refusal(name, "the class does not implement " + AdapterFactory.class.getName());
         } catch (ClassNotFoundException e) {

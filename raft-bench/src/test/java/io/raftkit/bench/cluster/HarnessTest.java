@@ -65,6 +65,7 @@ class HarnessTest {
         LOG       | com.example.None | expected mapdb, memory, or the name of an AdapterFactory on the class path
         SNAPSHOTS | netty            | cannot use netty as snapshots: expected file, memory,
         LOG       | java.lang.Object | does not implement io.raftkit.bench.AdapterFactory
+        STATE     | java.lang.Math   | does not implement io.raftkit.bench.AdapterFactory
         STATE     | $Own             | does not override stateMachine(..)
         LOG       | $Throwing        | its constructor threw java.lang.IllegalStateException: no database
         LOG       | $Hidden          | must be public
