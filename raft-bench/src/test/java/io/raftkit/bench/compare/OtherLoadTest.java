@@ -2,13 +2,12 @@ package io.raftkit.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.DoubleSupplier;
 import org.junit.jupiter.api.Test;
 
 class OtherLoadTest {
-    private static final DoubleSupplier NO_PROBE = () -> {
+    private static double noProbe() {
         throw new AssertionError("needless probe");
-    };
+    }
 
     @Test
     void stolenTimeThatEndsWithTheRequestsIsTheirOwnCost() {
@@ -28,11 +27,11 @@ class OtherLoadTest {
     @Test
     void otherProcessesAlwaysCount() {
         assertThat(new OtherLoad(40, 30).judge(() -> 0)).isEqualTo(40);
-        assertThat(new OtherLoad(40, 0).judge(NO_PROBE)).isEqualTo(40);
+        assertThat(new OtherLoad(40, 0).judge(OtherLoadTest::noProbe)).isEqualTo(40);
     }
 
     @Test
     void loadWithinTheLimitCountsInFull() {
-        assertThat(OtherLoad.of(20, 60, 1000).judge(NO_PROBE)).isEqualTo(8);
+        assertThat(OtherLoad.of(20, 60, 1000).judge(OtherLoadTest::noProbe)).isEqualTo(8);
     }
 }
