@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 /**
  * Processor time that a measurement did not get, in percent of one core.
  *
- * <p>A hypervisor steals time for other guests, which spoils a measurement. It may also emulate the disk on this guest's
+ * <p>A hypervisor steals time for other guests, which spoils a measurement. It may also emulate the disk on the same
  * cores, which is a cost of the measurement's own syncs, and can be a third of a core. Only the first kind continues
  * when the requests stop.
  *

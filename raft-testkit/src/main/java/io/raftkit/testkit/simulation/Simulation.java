@@ -119,8 +119,8 @@ public final class Simulation {
     }
 
     /**
-     * Sets the length of the longest command, up to 1 MiB; default 200. The limits of the nodes are small, so that a run
-     * reaches them. A longer command fails the run.
+     * Sets the length of the longest command, up to 1 MiB; default 200. The limits of the nodes are small, so that a
+     * run reaches them. A longer command fails the run.
      */
     public Simulation maxCommandBytes(int bytes) {
         checkCommandBytes(bytes);
