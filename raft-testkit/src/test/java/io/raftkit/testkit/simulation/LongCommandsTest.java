@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.fixtures.Echo;
 import io.raftkit.model.Bytes;
-import io.raftkit.spi.StateMachine;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -18,33 +17,19 @@ class LongCommandsTest {
 
     private final Set<Integer> applied = new HashSet<>();
 
-    /** Has no state. */
-    private record Measuring(Set<Integer> lengths) implements StateMachine {
+    private final class Measuring extends Echo {
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
-            lengths.add(command.length());
+            applied.add(command.length());
             return Bytes.EMPTY;
         }
-
-        @Override
-        public Bytes query(Bytes query) {
-            return Bytes.EMPTY;
-        }
-
-        @Override
-        public Capture capture() {
-            return target -> {};
-        }
-
-        @Override
-        public void restore(InputStream source) {}
     }
 
     private Simulation cluster() {
         return Simulation.of(1)
                 .nodes(3)
                 .duration(Duration.ofSeconds(3))
-                .stateMachine(() -> new Measuring(applied))
+                .stateMachine(Measuring::new)
                 .commands(random -> COMMAND);
     }
 
@@ -59,7 +44,7 @@ class LongCommandsTest {
     void commandsOfGroupsAreApplied() {
         HostSimulation.of(1)
                 .groups(2)
-                .stateMachine(() -> new Measuring(applied))
+                .stateMachine(Measuring::new)
                 .commands(random -> COMMAND)
                 .maxCommandBytes(COMMAND.length())
                 .run();
