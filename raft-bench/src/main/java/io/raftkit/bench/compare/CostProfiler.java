@@ -46,7 +46,7 @@ public final class CostProfiler implements InternalProfiler {
         ProcessCosts costs = now.since(judged);
         if (costs.nanos() >= MIN_NANOS && costs.machineCpuNanos() >= 0) {
             results.add(new ScalarResult(OTHERS, costs.judgeOtherLoad(), "% of a core", AggregationPolicy.MAX));
-            judged = now;
+            judged = ProcessCosts.now(Setup.PLAIN); // judging may take a second
         }
         return results;
     }
