@@ -3,6 +3,7 @@ package io.raftkit.memory;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
@@ -44,9 +45,11 @@ public final class MemorySnapshotStore implements SnapshotStore {
     /** The node that has last claimed the store, as named in errors; null if none has. */
     private @Nullable String owner;
 
+    private Incarnation incarnation = Incarnation.UNKNOWN;
+
     private record Received(Snapshot announced, ByteArrayOutputStream state) {}
 
-    private record Held(Snapshot snapshot, Bytes state) {
+    private record Held(Snapshot snapshot, Bytes state, Incarnation incarnation) {
         LogId lastIncluded() {
             return snapshot.lastIncluded();
         }
@@ -86,6 +89,16 @@ public final class MemorySnapshotStore implements SnapshotStore {
     }
 
     @Override
+    public synchronized void recordIncarnation(Incarnation incarnation) {
+        this.incarnation = incarnation;
+    }
+
+    @Override
+    public synchronized Incarnation incarnationOf(Snapshot snapshot) throws IOException {
+        return find(snapshot).incarnation();
+    }
+
+    @Override
     public synchronized Writer begin(SnapshotMetadata metadata) {
         return new MemoryWriter(metadata, generation);
     }
@@ -99,12 +112,14 @@ public final class MemorySnapshotStore implements SnapshotStore {
 
     @Override
     public synchronized InputStream open(Snapshot snapshot) throws IOException {
+        return find(snapshot).state().asInputStream();
+    }
+
+    private Held find(Snapshot snapshot) throws IOException {
         return committed.stream()
                 .filter(held -> held.snapshot().equals(snapshot))
                 .findFirst()
-                .orElseThrow(() -> new IOException("the snapshot at " + snapshot.lastIncluded() + " was deleted"))
-                .state()
-                .asInputStream();
+                .orElseThrow(() -> new IOException("the snapshot at " + snapshot.lastIncluded() + " was deleted"));
     }
 
     @Override
@@ -134,12 +149,12 @@ public final class MemorySnapshotStore implements SnapshotStore {
         generation++;
     }
 
-    private synchronized void keep(Held fresh, long createdIn) throws IOException {
+    private synchronized void keep(Snapshot fresh, Bytes state, long createdIn) throws IOException {
         if (createdIn != generation) {
             throw new IOException("the snapshot at " + fresh.lastIncluded() + " was discarded: its store was closed");
         }
         committed.removeIf(held -> held.lastIncluded().equals(fresh.lastIncluded()));
-        committed.add(fresh);
+        committed.add(new Held(fresh, state, incarnation));
         committed.sort(Comparator.comparing(Held::lastIncluded));
         if (committed.size() > MAX_SNAPSHOTS) {
             committed.remove(0);
@@ -158,7 +173,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
             throw new IOException(
                     "length or checksum of the received snapshot at " + snapshot.lastIncluded() + " are wrong");
         }
-        keep(new Held(snapshot, state), createdIn);
+        keep(snapshot, state, createdIn);
         return snapshot;
     }
 
@@ -226,7 +241,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
             ended = true;
             Bytes state = Bytes.wrap(output.toByteArray());
             Snapshot snapshot = describe(metadata, state);
-            keep(new Held(snapshot, state), createdIn);
+            keep(snapshot, state, createdIn);
             return snapshot;
         }
 

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * <p>Each store records its group and node. Two clusters may have the same names, so the check also compares clusters.
  * Snapshots and states name theirs, but a compacted log may have no configuration left. It still has its incarnation,
  * which is unique, and the configuration of its own cluster names that. The exception is a configuration from before
- * the node was added or after it was removed: the entries of the log decide then.
+ * the node was added or after it was removed: the entries of the log decide then, or the incarnation that was stored
+ * with the snapshot or state.
  *
  * <p>Clusters with the same names are not told apart if the log is empty, because it may replace a lost one. The same
  * holds for a compacted log without a configuration, if it begins exactly where the snapshot or state ends, in the same
@@ -93,6 +94,7 @@ public final class StoreCheck {
     public @Nullable Snapshot latestOfOwn(SnapshotStore snapshots, GroupId group) {
         try {
             snapshots.claim(group, self);
+            snapshots.recordIncarnation(log.incarnation());
             Snapshot latest = snapshots.latest().orElse(null);
             if (state != null) {
                 checkState(state, latest);
@@ -126,6 +128,7 @@ public final class StoreCheck {
             checkSameCluster(state.asSnapshot(), latest, origin);
         } else if (origin == Origin.UNKNOWN
                 && namesAnotherIncarnation(latest)
+                && !log.incarnation().equals(snapshots.incarnationOf(latest))
                 && snapshots.list().stream().noneMatch(each -> vouchesFor(each, latest))) {
             throw notOfLog(SNAPSHOT, latest);
         }

@@ -2,6 +2,7 @@ package io.raftkit.spi;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
@@ -31,6 +32,23 @@ public interface SnapshotStore extends AutoCloseable {
      * @throws IOException if the store cannot be opened
      */
     default void claim(GroupId group, NodeId node) throws IOException {}
+
+    /**
+     * Names the incarnation of the node's log, to be stored with each snapshot that is written or received from now on.
+     * A node calls it once, after {@link #claim}; restoring a backup does not. By default, does nothing.
+     */
+    default void recordIncarnation(Incarnation incarnation) {}
+
+    /**
+     * The incarnation that was {@linkplain #recordIncarnation recorded} with a snapshot of this store; {@link
+     * Incarnation#UNKNOWN} if none was, which is the default.
+     *
+     * <p>A node that crashes while it is re-added may have no other proof that the snapshot belongs to its log. Without
+     * it, that node must be given empty stores again.
+     */
+    default Incarnation incarnationOf(Snapshot snapshot) throws IOException {
+        return Incarnation.UNKNOWN;
+    }
 
     /**
      * Starts to write a snapshot, which exists only once it is committed. Deletes the remains of an earlier attempt.

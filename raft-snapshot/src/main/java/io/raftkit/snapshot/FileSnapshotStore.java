@@ -4,11 +4,11 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
-import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,6 +61,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private final int keep;
     private final ChunkCodec codec;
     private final boolean isOfReplica;
+    private final DirectoryClaim claim;
 
     /** Open writers and streams. */
     private final Set<AutoCloseable> inUse = ConcurrentHashMap.newKeySet();
@@ -75,11 +76,6 @@ public final class FileSnapshotStore implements SnapshotStore {
 
     /** The last snapshot that was received. Its checksum was just verified, so its files are linked unread. */
     private @Nullable Snapshot justReceived;
-
-    /** The node that uses this store, and its lock on the directory; null while no node does. */
-    private SnapshotHeader.@Nullable Owner owner;
-
-    private @Nullable DirectoryLock lock;
 
     /**
      * Whether all renames in the directory are durable, including those of an earlier process, and those after which a
@@ -104,6 +100,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         }
         this.files = files;
         this.isOfReplica = isOfReplica;
+        this.claim = new DirectoryClaim(files, !isOfReplica);
         this.keep = keep;
         this.codec = codec;
     }
@@ -151,32 +148,19 @@ public final class FileSnapshotStore implements SnapshotStore {
      */
     @Override
     public synchronized void claim(GroupId group, NodeId node) throws IOException {
-        SnapshotHeader.Owner next = new SnapshotHeader.Owner(group, node);
-        if (owner != null && !owner.equals(next)) {
-            throw files.belongTo(owner, next);
-        }
-        if (lock == null && !isOfReplica) {
-            files.prepare();
-            lock = files.lock();
-        }
-        owner = next;
-        Optional<SnapshotHeader.Owner> former = isUnused() ? Optional.empty() : files.owner();
-        if (former.isPresent() && !former.get().equals(next)) {
-            release();
-            throw files.belongTo(former.get(), next);
-        }
+        claim.take(new SnapshotHeader.Owner(group, node));
     }
 
-    private void release() {
-        DirectoryLock held = lock;
-        lock = null;
-        owner = null;
-        try {
-            if (held != null) {
-                held.close();
-            }
-        } catch (IOException e) {
-            LOG.warn("{} could not be unlocked: {}", files, e.toString());
+    @Override
+    public synchronized void recordIncarnation(Incarnation incarnation) {
+        claim.recordIncarnation(incarnation);
+    }
+
+    @Override
+    public synchronized Incarnation incarnationOf(Snapshot snapshot) throws IOException {
+        Path file = files.of(snapshot.lastIncluded());
+        try (FileChannel channel = openToRead(file, snapshot.lastIncluded())) {
+            return SnapshotHeader.read(channel, file).incarnation();
         }
     }
 
@@ -189,7 +173,8 @@ public final class FileSnapshotStore implements SnapshotStore {
     public synchronized Writer begin(SnapshotMetadata metadata) throws IOException {
         prepare();
         Path temporary = files.temporary(metadata.lastIncluded(), writers++);
-        SnapshotFileWriter writer = new SnapshotFileWriter(temporary, metadata, codec, owner, completion);
+        SnapshotFileWriter writer = new SnapshotFileWriter(
+                temporary, metadata.lastIncluded(), claim.header(metadata, codec, null), completion);
         inUse.add(writer);
         return writer;
     }
@@ -206,14 +191,16 @@ public final class FileSnapshotStore implements SnapshotStore {
         boolean isBegun = false;
         for (Path file : files.partial()) {
             isBegun = file.equals(partial)
-                    && PartialSnapshotFile.announcedBy(file).equals(Optional.of(announced));
+                    && PartialSnapshotFile.announcedBy(file, claim.incarnation())
+                            .equals(Optional.of(announced));
             if (!isBegun) {
                 PartialSnapshotFile.delete(file);
             }
         }
         PartialSnapshotFile received = isBegun
                 ? PartialSnapshotFile.resume(partial, announced, completion)
-                : PartialSnapshotFile.begin(partial, announced, codec, owner, completion);
+                : PartialSnapshotFile.begin(
+                        partial, announced, claim.header(announced.metadata(), codec, announced), completion);
         inUse.add(received);
         return received;
     }
@@ -225,7 +212,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         }
         prepare();
         for (Path file : files.partial()) {
-            Optional<Snapshot> announced = PartialSnapshotFile.announcedBy(file);
+            Optional<Snapshot> announced = PartialSnapshotFile.announcedBy(file, claim.incarnation());
             if (announced.isPresent()) {
                 return announced;
             }
@@ -296,7 +283,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     @Override
     public synchronized void close() {
         closeAll(List.copyOf(inUse));
-        release();
+        claim.release();
     }
 
     private static void closeAll(List<AutoCloseable> opened) {
@@ -369,9 +356,7 @@ public final class FileSnapshotStore implements SnapshotStore {
 
     private synchronized void publish(Path temporary, Snapshot snapshot) throws IOException {
         Path file = files.of(snapshot.lastIncluded());
-        if (lock != null) {
-            lock.renew();
-        }
+        claim.renew();
         boolean wasSynced = isSynced;
         isSynced = false;
         rename(temporary, file);

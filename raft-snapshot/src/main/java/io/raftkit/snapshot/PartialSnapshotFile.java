@@ -5,15 +5,16 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,17 +46,12 @@ final class PartialSnapshotFile implements SnapshotStore.Partial, LinkedFiles.Us
     }
 
     static PartialSnapshotFile begin(
-            Path partial,
-            Snapshot announced,
-            ChunkCodec codec,
-            SnapshotHeader.@Nullable Owner owner,
-            SnapshotFileWriter.Completion completion)
+            Path partial, Snapshot announced, ByteBuffer header, SnapshotFileWriter.Completion completion)
             throws IOException {
         SnapshotFiles.deleteWithFiles(SnapshotFiles.draft(partial));
         FileChannel channel = PrivateFiles.open(partial, CREATE_NEW, READ, WRITE);
         try {
-            ChunkOutput output = ChunkOutput.begin(
-                    channel, partial, SnapshotHeader.encode(announced.metadata(), codec, announced, owner));
+            ChunkOutput output = ChunkOutput.begin(channel, partial, header);
             return new PartialSnapshotFile(partial, announced, channel, output, completion);
         } catch (IOException e) {
             channel.close();
@@ -83,10 +79,14 @@ final class PartialSnapshotFile implements SnapshotStore.Partial, LinkedFiles.Us
         }
     }
 
-    /** The complete snapshot that the file describes; empty if receiving cannot continue. */
-    static Optional<Snapshot> announcedBy(Path partial) throws IOException {
+    /** The complete snapshot that the file describes; empty if it is unusable or another incarnation began it. */
+    static Optional<Snapshot> announcedBy(Path partial, Incarnation receiver) throws IOException {
         try (FileChannel channel = FileChannel.open(partial, READ)) {
-            return Optional.ofNullable(SnapshotHeader.read(channel, partial).announced());
+            SnapshotHeader header = SnapshotHeader.read(channel, partial);
+            boolean isOfAnother = !receiver.equals(Incarnation.UNKNOWN)
+                    && !header.incarnation().equals(Incarnation.UNKNOWN)
+                    && !header.incarnation().equals(receiver);
+            return isOfAnother ? Optional.empty() : Optional.ofNullable(header.announced());
         } catch (IOException e) {
             LOG.info("Receiving a snapshot starts again, because its file cannot be used: {}", e.getMessage());
             return Optional.empty();

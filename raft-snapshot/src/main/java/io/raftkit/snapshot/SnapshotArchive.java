@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
@@ -152,8 +153,10 @@ public final class SnapshotArchive {
             @Override
             public void ended(AutoCloseable file) {}
         };
-        try (SnapshotFileWriter writer = new SnapshotFileWriter(
-                draft, source.snapshot().metadata(), SnapshotCompression.NONE.codec(), null, completion)) {
+        ByteBuffer header = SnapshotHeader.encode(
+                source.snapshot().metadata(), SnapshotCompression.NONE.codec(), null, null, Incarnation.UNKNOWN);
+        try (SnapshotFileWriter writer =
+                new SnapshotFileWriter(draft, source.snapshot().metadata().lastIncluded(), header, completion)) {
             return source.copyTo(writer, written);
         }
     }

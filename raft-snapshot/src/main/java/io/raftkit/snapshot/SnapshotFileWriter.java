@@ -6,15 +6,14 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftkit.model.LogId;
 import io.raftkit.model.Snapshot;
-import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,19 +37,13 @@ final class SnapshotFileWriter implements SnapshotStore.Writer, LinkedFiles.User
         void ended(AutoCloseable file);
     }
 
-    SnapshotFileWriter(
-            Path temporary,
-            SnapshotMetadata metadata,
-            ChunkCodec codec,
-            SnapshotHeader.@Nullable Owner owner,
-            Completion completion)
+    SnapshotFileWriter(Path temporary, LogId lastIncluded, ByteBuffer header, Completion completion)
             throws IOException {
         this.temporary = temporary;
-        this.lastIncluded = metadata.lastIncluded();
+        this.lastIncluded = lastIncluded;
         this.completion = completion;
         this.channel = PrivateFiles.open(temporary, CREATE_NEW, READ, WRITE);
-        this.output = new StateOutput(
-                ChunkOutput.begin(channel, temporary, SnapshotHeader.encode(metadata, codec, null, owner)), temporary);
+        this.output = new StateOutput(ChunkOutput.begin(channel, temporary, header), temporary);
     }
 
     Path path() {

@@ -5,6 +5,7 @@ import static io.raftkit.snapshot.SnapshotFormat.check;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
@@ -14,6 +15,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param announced the complete snapshot, if it is received from another server; null for a snapshot of this server's
  *     state
  * @param owner the server that wrote the file; null if no server did, or one of an earlier version
+ * @param incarnation that of the server's log; unknown in the same cases
  * @param crc the checksum of the header
  * @param length its length in bytes
  */
@@ -31,6 +34,7 @@ record SnapshotHeader(
         ChunkCodec codec,
         @Nullable Snapshot announced,
         @Nullable Owner owner,
+        Incarnation incarnation,
         int crc,
         int length) {
     private static final long MAGIC = 0x52_41_46_54_53_4E_41_50L;
@@ -49,6 +53,7 @@ record SnapshotHeader(
     private static final int CODEC = 3;
     private static final int ANNOUNCED = 4;
     private static final int OWNER = FIRST_OPTIONAL;
+    private static final int INCARNATION = FIRST_OPTIONAL + 1;
 
     /** A node of a Raft group. */
     record Owner(GroupId group, NodeId node) {
@@ -70,12 +75,17 @@ record SnapshotHeader(
 
     /** Encodes a header. */
     static ByteBuffer encode(
-            SnapshotMetadata metadata, ChunkCodec codec, @Nullable Snapshot announced, @Nullable Owner owner) {
+            SnapshotMetadata metadata,
+            ChunkCodec codec,
+            @Nullable Snapshot announced,
+            @Nullable Owner owner,
+            Incarnation incarnation) {
         Bytes configuration = metadata.configuration().encode();
         Bytes name = owner == null ? Bytes.EMPTY : owner.encode();
         ByteBuffer header = ByteBuffer.allocate(FIXED_BYTES
-                        + 5 * 5
+                        + 6 * 5
                         + name.length()
+                        + 2 * Long.BYTES
                         + 4 * Long.BYTES
                         + configuration.length()
                         + 1
@@ -98,6 +108,11 @@ record SnapshotHeader(
         }
         if (owner != null) {
             name.writeTo(section(header, OWNER, name.length()));
+        }
+        if (!incarnation.equals(Incarnation.UNKNOWN)) {
+            section(header, INCARNATION, 2 * Long.BYTES)
+                    .putLong(incarnation.value().getMostSignificantBits())
+                    .putLong(incarnation.value().getLeastSignificantBits());
         }
         header.putInt(FIXED_BYTES - Integer.BYTES, header.position() - FIXED_BYTES);
         return header.putInt(SnapshotFormat.crcUpTo(header, header.position())).flip();
@@ -150,6 +165,7 @@ record SnapshotHeader(
         private @Nullable ChunkCodec codec;
         private @Nullable ByteBuffer announced;
         private @Nullable Owner owner;
+        private Incarnation incarnation = Incarnation.UNKNOWN;
 
         Sections(ByteBuffer source) {
             while (source.hasRemaining()) {
@@ -168,6 +184,7 @@ record SnapshotHeader(
                 case CODEC -> codec = ChunkCodec.of(section.get());
                 case ANNOUNCED -> announced = section;
                 case OWNER -> owner = Owner.decode(Bytes.copyOf(section));
+                case INCARNATION -> incarnation = new Incarnation(new UUID(section.getLong(), section.getLong()));
                 default -> {
                     if (number < FIRST_OPTIONAL) {
                         throw new IllegalArgumentException("section " + number + " is unknown to this version");
@@ -185,7 +202,7 @@ record SnapshotHeader(
             SnapshotMetadata metadata = new SnapshotMetadata(lastIncluded, place.getLong(), configuration, timestamp);
             Snapshot toCome =
                     announced == null ? null : new Snapshot(metadata, announced.getLong(), announced.getInt());
-            return new SnapshotHeader(metadata, codec, toCome, owner, crc, length);
+            return new SnapshotHeader(metadata, codec, toCome, owner, incarnation, crc, length);
         }
     }
 }

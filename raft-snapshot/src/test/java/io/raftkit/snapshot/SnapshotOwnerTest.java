@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +25,8 @@ class SnapshotOwnerTest {
     private static final GroupId ORDERS = GroupId.of("orders");
     private static final GroupId STOCK = GroupId.of("stock");
     private static final NodeId N1 = NodeId.of("n1");
+    private static final Incarnation FIRST = new Incarnation(new UUID(1, 2));
+    private static final Incarnation SECOND = new Incarnation(new UUID(3, 4));
 
     @TempDir
     Path directory;
@@ -70,6 +77,50 @@ class SnapshotOwnerTest {
         Snapshot taken = take(store, 12, new byte[100]);
         store.claim(STOCK, N1);
         assertThat(store.latest()).contains(taken);
+    }
+
+    @Test
+    void eachSnapshotNamesTheIncarnationThatWroteIt() throws IOException {
+        Snapshot ofTool = take(store, 11, new byte[100]);
+        restartAs(FIRST);
+        Snapshot ofNode = take(store, 12, new byte[100]);
+        restartAs(SECOND);
+        assertThat(store.incarnationOf(ofTool)).isEqualTo(Incarnation.UNKNOWN);
+        assertThat(store.incarnationOf(ofNode)).isEqualTo(FIRST);
+    }
+
+    @Test
+    void aTransferResumesUnlessTheLogWasReplaced() throws IOException {
+        byte[] state = Snapshots.state(200_000);
+        Snapshot announced = take(new MemorySnapshotStore(), 12, state);
+        restartAs(FIRST);
+        store.receive(announced).append(Bytes.wrap(state).slice(0, 150_000));
+        restartAs(FIRST);
+        assertThat(store.receive(announced).received()).isPositive();
+
+        restartAs(SECOND);
+        assertThat(store.incomplete()).isEmpty();
+        try (SnapshotStore.Partial again = store.receive(announced)) {
+            assertThat(again.received()).isZero();
+            again.append(Bytes.wrap(state));
+            assertThat(store.incarnationOf(again.commit())).isEqualTo(SECOND);
+        }
+    }
+
+    @Test
+    void aTransferThatAnEarlierVersionBeganResumes() throws IOException {
+        byte[] state = Snapshots.state(200_000);
+        Snapshot announced = take(new MemorySnapshotStore(), 12, state);
+        store.receive(announced).append(Bytes.wrap(state).slice(0, 150_000));
+        restartAs(FIRST);
+        assertThat(store.receive(announced).received()).isPositive();
+    }
+
+    private void restartAs(Incarnation incarnation) throws IOException {
+        store.close();
+        store = FileSnapshotStore.open(directory);
+        store.claim(ORDERS, N1);
+        store.recordIncarnation(incarnation);
     }
 
     private static void assertRefused(FileSnapshotStore store, GroupId group, NodeId node, String reason) {

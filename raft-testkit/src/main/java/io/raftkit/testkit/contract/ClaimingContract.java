@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +28,8 @@ abstract class ClaimingContract extends RunnerCheck {
             + "snapshots of another node or group, unless each has a place of its own");
     private static final Guarantee UNHARMED =
             new Guarantee("the claim of another node leaves the snapshots as they are");
+    private static final Guarantee RECORDED = new Guarantee("incarnationOf() returns the incarnation that wrote or "
+            + "received the snapshot, unless the store never records one");
 
     /** The store that the test uses, claimed by {@link #SELF}. */
     SnapshotStore opened;
@@ -100,12 +105,40 @@ abstract class ClaimingContract extends RunnerCheck {
     @Test
     void theReceivedSnapshotsOfAnotherNodeOrGroupAreRefused() throws IOException {
         assumeAPlaceOutsideTheStore();
-        ExpectedSnapshot sent = ExpectedSnapshot.expected(10, 100);
+        checkStrangersAreRefused(receiveWhole(10));
+    }
+
+    /** A store that answers with the present incarnation would let another cluster's snapshot replace the log. */
+    @Test
+    void aSnapshotKeepsTheIncarnationThatStoredIt() throws IOException {
+        Incarnation writer = new Incarnation(new UUID(1, 1));
+        Incarnation receiver = new Incarnation(new UUID(2, 2));
+        opened.recordIncarnation(writer);
+        Snapshot written = ExpectedSnapshot.take(opened, 10, 100).snapshot();
+        boolean records = !opened.incarnationOf(written).equals(Incarnation.UNKNOWN);
+        reopen();
+        opened.recordIncarnation(receiver);
+        checkIncarnation(written, records ? writer : Incarnation.UNKNOWN);
+        Snapshot received = receiveWhole(20).snapshot();
+        reopen();
+        opened.recordIncarnation(writer);
+        checkIncarnation(received, records ? receiver : Incarnation.UNKNOWN);
+    }
+
+    private void checkIncarnation(Snapshot snapshot, Incarnation expected) throws IOException {
+        Incarnation found = opened.incarnationOf(snapshot);
+        RECORDED.check(
+                found.equals(expected),
+                "Expected " + expected + " for the snapshot at " + snapshot.lastIncluded() + ", found " + found);
+    }
+
+    private ExpectedSnapshot receiveWhole(long index) throws IOException {
+        ExpectedSnapshot sent = ExpectedSnapshot.expected(index, 100);
         try (SnapshotStore.Partial partial = opened.receive(sent.snapshot())) {
             partial.append(sent.state());
             partial.commit();
         }
-        checkStrangersAreRefused(sent);
+        return sent;
     }
 
     private void checkStrangersAreRefused(ExpectedSnapshot own) throws IOException {

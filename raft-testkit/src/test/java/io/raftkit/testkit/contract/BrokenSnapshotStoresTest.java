@@ -338,6 +338,6 @@ class BrokenSnapshotStoresTest {
     void oneThatKeepsItsPromisesPasses() {
         ContractRun run = ContractRun.of(Honest.class);
         assertThat(run.failures()).isEmpty();
-        assertThat(run.passed()).isEqualTo(44);
+        assertThat(run.passed()).isEqualTo(45);
     }
 }

@@ -6,6 +6,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
@@ -48,6 +49,26 @@ class CarelessSnapshotStoresTest {
             return new PlainSnapshotFiles(directory) {
                 @Override
                 void lock() {}
+            };
+        }
+    }
+
+    /** Takes every snapshot for one of the node that asks. */
+    static final class AnswersWithThePresentIncarnation extends AtFewPlaces {
+        @Override
+        protected SnapshotStore open(Path directory) throws IOException {
+            return new PlainSnapshotFiles(directory) {
+                private Incarnation present = Incarnation.UNKNOWN;
+
+                @Override
+                public void recordIncarnation(Incarnation incarnation) {
+                    present = incarnation;
+                }
+
+                @Override
+                public Incarnation incarnationOf(Snapshot snapshot) {
+                    return present;
+                }
             };
         }
     }
@@ -402,6 +423,10 @@ class CarelessSnapshotStoresTest {
                         OwnsOnlyWhatItTook.class,
                         "theReceivedSnapshotsOfAnotherNodeOrGroupAreRefused",
                         "n2 has claimed the store of n1"),
+                Arguments.of(
+                        AnswersWithThePresentIncarnation.class,
+                        "aSnapshotKeepsTheIncarnationThatStoredIt",
+                        "the incarnation that wrote or received"),
                 Arguments.of(LeavesWritersOpen.class, "aClosedStoreHasNoOpenFiles", "releases all resources"),
                 Arguments.of(
                         IgnoresAFailedSync.class,
@@ -446,6 +471,6 @@ class CarelessSnapshotStoresTest {
     void aStoreThatReliesOnClaimPasses() {
         ContractRun run = ContractRun.of(OnePlacePerNode.class);
         assertThat(run.failures()).isEmpty();
-        assertThat(run.passed()).isEqualTo(32);
+        assertThat(run.passed()).isEqualTo(33);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation.environment;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.SnapshotStore;
@@ -28,6 +29,7 @@ public final class SimulatedSnapshotStore implements SnapshotStore {
     private final int kept;
     private final MachineFaults faults;
     private final Runnable onResumed;
+    private Incarnation incarnation = Incarnation.UNKNOWN;
     private boolean detached;
 
     /**
@@ -42,6 +44,20 @@ public final class SimulatedSnapshotStore implements SnapshotStore {
         this.kept = kept;
         this.faults = faults;
         this.onResumed = onResumed;
+    }
+
+    @Override
+    public void recordIncarnation(Incarnation incarnation) {
+        this.incarnation = incarnation;
+    }
+
+    @Override
+    public Incarnation incarnationOf(Snapshot snapshot) {
+        return stored.stream()
+                .filter(each -> each.snapshot().equals(snapshot))
+                .map(DiskContents.StoredSnapshot::incarnation)
+                .findFirst()
+                .orElse(Incarnation.UNKNOWN);
     }
 
     @Override
@@ -189,7 +205,7 @@ public final class SimulatedSnapshotStore implements SnapshotStore {
         }
         Snapshot snapshot = new Snapshot(metadata, state.length(), crc32c(state));
         if (!detached) {
-            store(new DiskContents.StoredSnapshot(snapshot, state));
+            store(new DiskContents.StoredSnapshot(snapshot, state, incarnation));
         }
         if (fails) {
             throw MachineFaults.injectedError("the snapshot was written, but syncing its directory failed");

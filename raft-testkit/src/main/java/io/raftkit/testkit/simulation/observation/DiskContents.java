@@ -23,8 +23,13 @@ public record DiskContents(Incarnation incarnation, LogImage log, Deque<StoredSn
         this(incarnation, log, snapshots, new Incoming());
     }
 
-    /** A snapshot and its bytes. */
-    public record StoredSnapshot(Snapshot snapshot, Bytes state) {}
+    /** A snapshot, its bytes, and the incarnation that stored it. */
+    public record StoredSnapshot(Snapshot snapshot, Bytes state, Incarnation incarnation) {
+        /** A snapshot that no node has stored. */
+        public StoredSnapshot(Snapshot snapshot, Bytes state) {
+            this(snapshot, state, Incarnation.UNKNOWN);
+        }
+    }
 
     /** The received part of a snapshot from other nodes; {@code announced} is null if there is none. */
     public static final class Incoming {
