@@ -97,7 +97,7 @@ public final class StoreCheck {
             snapshots.recordIncarnation(log.incarnation());
             Snapshot latest = snapshots.latest().orElse(null);
             if (state != null) {
-                checkState(state, latest);
+                checkState(state, latest, snapshots);
             }
             if (latest == null) {
                 return null;
@@ -109,11 +109,14 @@ public final class StoreCheck {
         }
     }
 
-    private void checkState(StatePosition stored, @Nullable Snapshot latest) {
+    private void checkState(StatePosition stored, @Nullable Snapshot latest, SnapshotStore snapshots)
+            throws IOException {
         Snapshot committed = stored.asSnapshot();
         StateOwner owner = stored.owner();
         Origin origin = originOf(committed, owner != null && owner.incarnation().equals(log.incarnation()));
-        if (origin == Origin.FOREIGN || (origin == Origin.UNKNOWN && !vouchesFor(latest, committed))) {
+        if (origin == Origin.FOREIGN
+                || (origin == Origin.UNKNOWN
+                        && (latest == null || !anyVouchesFor(List.of(latest), committed, snapshots)))) {
             throw notOfLog(STATE, committed);
         }
     }
@@ -128,8 +131,7 @@ public final class StoreCheck {
             checkSameCluster(state.asSnapshot(), latest, origin);
         } else if (origin == Origin.UNKNOWN
                 && namesAnotherIncarnation(latest)
-                && !log.incarnation().equals(snapshots.incarnationOf(latest))
-                && snapshots.list().stream().noneMatch(each -> vouchesFor(each, latest))) {
+                && !anyVouchesFor(snapshots.list(), latest, snapshots)) {
             throw notOfLog(SNAPSHOT, latest);
         }
     }
@@ -157,9 +159,15 @@ public final class StoreCheck {
         }
     }
 
-    /** Whether {@code known} belongs to the log, and {@code other} to the same cluster. */
-    private boolean vouchesFor(@Nullable Snapshot known, Snapshot other) {
-        return known != null && clusterOf(known).equals(clusterOf(other)) && originOf(known, false) == Origin.OWN;
+    /** Whether one of {@code known} belongs to the log, and {@code other} to the same cluster. */
+    private boolean anyVouchesFor(List<Snapshot> known, Snapshot other, SnapshotStore snapshots) throws IOException {
+        for (Snapshot each : known) {
+            boolean namesLog = log.incarnation().equals(snapshots.incarnationOf(each));
+            if (clusterOf(each).equals(clusterOf(other)) && originOf(each, namesLog) == Origin.OWN) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

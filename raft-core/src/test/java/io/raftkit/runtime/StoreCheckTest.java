@@ -92,6 +92,21 @@ class StoreCheckTest {
             }
         }
 
+        /** Runs without committing its state, and stores snapshots that its log does not follow. */
+        void receiveAndStop(long... indexes) throws IOException {
+            start(snapshots, new TextOnDisk.Disk());
+            cluster.pass(ELECTION_TIMEOUT);
+            SnapshotMetadata old = snapshots.latest().orElseThrow().metadata();
+            for (long index : indexes) {
+                LogId later = new LogId(old.lastIncluded().term(), index);
+                try (SnapshotStore.Writer writer = snapshots.begin(
+                        new SnapshotMetadata(later, old.configurationIndex(), old.configuration(), old.timestamp()))) {
+                    writer.commit();
+                }
+            }
+            cluster.stop(id);
+        }
+
         AbstractThrowableAssert<?, ?> refuses(MemorySnapshotStore withSnapshots, TextOnDisk.Disk withDisk) {
             return assertThatThrownBy(() -> start(withSnapshots, withDisk)).isInstanceOf(StorageException.class);
         }
@@ -216,6 +231,20 @@ class StoreCheckTest {
         cluster.pass(UNTIL_COMMITTED.multipliedBy(2)); // only the snapshot is of the former cluster now
         cluster.stop("n1");
         own.hasEverything();
+    }
+
+    /** Its log was replaced. It received several snapshots, and crashed before log and state had followed. */
+    @Test
+    void aSnapshotThatTheNodeStoredVouchesForTheStateOfItsFormerIncarnation() throws IOException {
+        Shard own = new Shard(true).fill(5, 0);
+        own.log = new MemoryLogStore();
+        own.receiveAndStop(100);
+        own.receiveAndStop(200, 300);
+
+        RaftNode node = own.start(own.snapshots, own.disk);
+
+        cluster.await(() -> node.status().lastApplied() == 300);
+        assertThat(node.failure()).isEmpty();
     }
 
     /** The configuration in them names its former incarnation. */

@@ -79,13 +79,11 @@ final class PartialSnapshotFile implements SnapshotStore.Partial, LinkedFiles.Us
         }
     }
 
-    /** The complete snapshot that the file describes; empty if it is unusable or another incarnation began it. */
+    /** The complete snapshot that the file describes; empty if it is unusable or does not name the receiver. */
     static Optional<Snapshot> announcedBy(Path partial, Incarnation receiver) throws IOException {
         try (FileChannel channel = FileChannel.open(partial, READ)) {
             SnapshotHeader header = SnapshotHeader.read(channel, partial);
-            boolean isOfAnother = !receiver.equals(Incarnation.UNKNOWN)
-                    && !header.incarnation().equals(Incarnation.UNKNOWN)
-                    && !header.incarnation().equals(receiver);
+            boolean isOfAnother = !receiver.equals(Incarnation.UNKNOWN) && !receiver.equals(header.incarnation());
             return isOfAnother ? Optional.empty() : Optional.ofNullable(header.announced());
         } catch (IOException e) {
             LOG.info("Receiving a snapshot starts again, because its file cannot be used: {}", e.getMessage());

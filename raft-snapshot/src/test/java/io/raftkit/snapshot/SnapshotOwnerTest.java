@@ -107,13 +107,14 @@ class SnapshotOwnerTest {
         }
     }
 
+    /** The snapshot would otherwise name no incarnation. */
     @Test
-    void aTransferThatAnEarlierVersionBeganResumes() throws IOException {
+    void aTransferThatAnEarlierVersionBeganStartsAgain() throws IOException {
         byte[] state = Snapshots.state(200_000);
         Snapshot announced = take(new MemorySnapshotStore(), 12, state);
         store.receive(announced).append(Bytes.wrap(state).slice(0, 150_000));
         restartAs(FIRST);
-        assertThat(store.receive(announced).received()).isPositive();
+        assertThat(store.receive(announced).received()).isZero();
     }
 
     private void restartAs(Incarnation incarnation) throws IOException {
