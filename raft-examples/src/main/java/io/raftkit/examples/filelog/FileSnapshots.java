@@ -7,6 +7,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.CorruptRecordException;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
@@ -19,6 +20,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -41,7 +44,8 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   N.state      the state
- *   N.snapshot   {@link Snapshot#encode}, written when the state is durable: this commits the snapshot
+ *   N.snapshot   {@link Snapshot#encode} and the node's incarnation, written when the state is durable:
+ *                this commits the snapshot
  * </pre>
  *
  * <p>Each attempt has a new number N, so a file that is being read is never replaced. An interrupted transfer from
@@ -50,6 +54,7 @@ import org.slf4j.LoggerFactory;
 public final class FileSnapshots implements SnapshotStore {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshots.class);
     private static final int KEPT = 2;
+    private static final int INCARNATION_BYTES = 16;
 
     private final Path directory;
 
@@ -58,9 +63,26 @@ public final class FileSnapshots implements SnapshotStore {
 
     private final Set<Attempt> attempts = new HashSet<>();
     private @Nullable DirectoryLock lock;
+    private Incarnation incarnation = Incarnation.UNKNOWN;
     private long lastNumber;
 
-    private record Stored(long number, Snapshot snapshot) {}
+    private record Stored(long number, Snapshot snapshot, Incarnation incarnation) {
+        Bytes encode() {
+            Bytes described = snapshot.encode();
+            return Bytes.wrap(ByteBuffer.allocate(described.length() + INCARNATION_BYTES)
+                    .put(described.toByteArray())
+                    .putLong(incarnation.value().getMostSignificantBits())
+                    .putLong(incarnation.value().getLeastSignificantBits())
+                    .array());
+        }
+
+        static Stored decode(long number, Bytes encoded) throws CorruptRecordException {
+            int described = Math.max(0, encoded.length() - INCARNATION_BYTES);
+            Snapshot snapshot = Snapshot.decode(encoded.slice(0, described));
+            ByteBuffer rest = ByteBuffer.wrap(encoded.toByteArray()).position(described);
+            return new Stored(number, snapshot, new Incarnation(new UUID(rest.getLong(), rest.getLong())));
+        }
+    }
 
     /** A store in {@code directory}, which is created if necessary. */
     public FileSnapshots(Path directory) {
@@ -89,18 +111,28 @@ public final class FileSnapshots implements SnapshotStore {
     /** Writes the description again: the previous process may have ended before it was durable. */
     private void recover(long number) throws IOException {
         try {
-            store(number, Snapshot.decode(read(description(number))));
+            store(Stored.decode(number, read(description(number))));
         } catch (CorruptRecordException e) {
             LOG.warn("Ignoring {}: {}", description(number), e.getMessage());
         }
     }
 
-    private void store(long number, Snapshot snapshot) throws IOException {
-        DurableFiles.write(description(number), snapshot.encode());
-        committed.removeIf(each -> each.snapshot().index() == snapshot.index());
-        committed.add(new Stored(number, snapshot));
+    private void store(Stored fresh) throws IOException {
+        DurableFiles.write(description(fresh.number()), fresh.encode());
+        committed.removeIf(each -> each.snapshot().index() == fresh.snapshot().index());
+        committed.add(fresh);
         committed.sort((a, b) -> Long.compare(b.snapshot().index(), a.snapshot().index()));
         committed.subList(Math.min(KEPT, committed.size()), committed.size()).clear();
+    }
+
+    @Override
+    public synchronized void recordIncarnation(Incarnation incarnation) {
+        this.incarnation = incarnation;
+    }
+
+    @Override
+    public synchronized Incarnation incarnationOf(Snapshot snapshot) throws IOException {
+        return find(snapshot).incarnation();
     }
 
     @Override
@@ -123,11 +155,15 @@ public final class FileSnapshots implements SnapshotStore {
 
     @Override
     public synchronized InputStream open(Snapshot snapshot) throws IOException {
-        Stored stored = committed.stream()
+        Path file = state(find(snapshot).number());
+        return SnapshotStore.verified(snapshot, new BufferedInputStream(Files.newInputStream(file)));
+    }
+
+    private Stored find(Snapshot snapshot) throws IOException {
+        return committed.stream()
                 .filter(each -> each.snapshot().equals(snapshot))
                 .findFirst()
                 .orElseThrow(() -> new IOException("the snapshot at " + snapshot.lastIncluded() + " was deleted"));
-        return SnapshotStore.verified(snapshot, new BufferedInputStream(Files.newInputStream(state(stored.number()))));
     }
 
     @Override
@@ -224,7 +260,7 @@ public final class FileSnapshots implements SnapshotStore {
                     throw new IOException("the store in " + directory + " is not open");
                 }
                 lock.renew();
-                store(number, snapshot);
+                store(new Stored(number, snapshot, incarnation));
             }
         }
 

@@ -29,7 +29,7 @@ abstract class ClaimingContract extends RunnerCheck {
     private static final Guarantee UNHARMED =
             new Guarantee("the claim of another node leaves the snapshots as they are");
     private static final Guarantee RECORDED = new Guarantee("incarnationOf() returns the incarnation that wrote or "
-            + "received the snapshot, unless the store never records one");
+            + "received the snapshot, or UNKNOWN if none was recorded");
 
     /** The store that the test uses, claimed by {@link #SELF}. */
     SnapshotStore opened;
@@ -113,7 +113,10 @@ abstract class ClaimingContract extends RunnerCheck {
     void aSnapshotKeepsTheIncarnationThatStoredIt() throws IOException {
         Incarnation writer = new Incarnation(new UUID(1, 1));
         Incarnation receiver = new Incarnation(new UUID(2, 2));
+        Snapshot restored = ExpectedSnapshot.take(opened, 5, 100).snapshot();
+        reopen();
         opened.recordIncarnation(writer);
+        checkIncarnation(restored, Incarnation.UNKNOWN);
         Snapshot written = ExpectedSnapshot.take(opened, 10, 100).snapshot();
         boolean records = !opened.incarnationOf(written).equals(Incarnation.UNKNOWN);
         reopen();
