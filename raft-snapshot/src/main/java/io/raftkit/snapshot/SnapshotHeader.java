@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param announced the complete snapshot, if it is received from another server; null for a snapshot of this server's
  *     state
  * @param owner the server that wrote the file; null if no server did, or one of an earlier version
- * @param incarnation that of the server's log; unknown in the same cases
+ * @param incarnation that of the server's log; unknown if a tool, a restore or an earlier version wrote the file
  * @param crc the checksum of the header
  * @param length its length in bytes
  */

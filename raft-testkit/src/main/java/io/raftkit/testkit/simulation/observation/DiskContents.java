@@ -25,7 +25,7 @@ public record DiskContents(Incarnation incarnation, LogImage log, Deque<StoredSn
 
     /** A snapshot, its bytes, and the incarnation that stored it. */
     public record StoredSnapshot(Snapshot snapshot, Bytes state, Incarnation incarnation) {
-        /** A snapshot that no node has stored. */
+        /** A snapshot without an incarnation. Programs written against earlier versions call this. */
         public StoredSnapshot(Snapshot snapshot, Bytes state) {
             this(snapshot, state, Incarnation.UNKNOWN);
         }
