@@ -111,6 +111,18 @@
                   <resource>META-INF/THIRD-PARTY.txt</resource>
                   <file>${project.basedir}/THIRD-PARTY.txt</file>
                 </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/logback.txt</resource>
+                  <file>${project.basedir}/licenses/logback.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/protobuf.txt</resource>
+                  <file>${project.basedir}/licenses/protobuf.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/licenses/zstd-jni.txt</resource>
+                  <file>${project.basedir}/licenses/zstd-jni.txt</file>
+                </transformer>
               </transformers>
             </configuration>
           </execution>

@@ -34,6 +34,13 @@ class LicencesIT {
     }
 
     @Test
+    void textsThatTheLibrariesLackAreAdded() throws IOException {
+        assertThat(text("META-INF/licenses/logback.txt")).contains("QOS.ch", "Eclipse Public License - v 2.0");
+        assertThat(text("META-INF/licenses/protobuf.txt")).contains("Google Inc.", "Redistributions in binary form");
+        assertThat(text("META-INF/licenses/zstd-jni.txt")).contains("Luben Karavelov", "Meta Platforms");
+    }
+
+    @Test
     void everyClassIsOfAListedLibrary() throws IOException {
         List<String> listed = Stream.of(text("META-INF/THIRD-PARTY.txt").split("\\s+"))
                 .filter(word -> word.endsWith("/"))
