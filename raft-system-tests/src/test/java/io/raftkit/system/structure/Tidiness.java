@@ -22,6 +22,9 @@ final class Tidiness {
     private static final Pattern UNFINISHED =
             Pattern.compile("\\b(?:TO" + "DO|FIX" + "ME|XX" + "X)\\b|@(?:Ig" + "nore|Dis" + "abled)\\b");
 
+    /** Lines of comments are exempt, because the formatter does not wrap all of them. */
+    private static final Pattern TOO_WIDE = Pattern.compile("(?m)^(?! *(?:/?\\*|//)).{" + COLUMNS + "}.+$");
+
     private static final Pattern SLEEP = Pattern.compile("\\b(?:Thread|TimeUnit\\s*\\.\\s*\\w+)\\s*\\.\\s*sleep\\b");
     private static final Pattern CLOCK = Pattern.compile("\\bSystem\\s*\\.\\s*(?:currentTimeMillis|nanoTime)\\b");
     private static final Pattern FIRST_SENTENCE = Pattern.compile("(?s)^/\\*\\*[\\s*]+\\w.*?\\.(?:\\s|</).*\\*/.*");
@@ -64,7 +67,7 @@ final class Tidiness {
         if (lines > FILE_LINES && !ONE_IDEA.contains(file)) {
             complain(lines, "is longer than " + FILE_LINES + " lines: split it by job, do not squeeze it");
         }
-        complainAbout(text, Pattern.compile("(?m)^.{" + COLUMNS + "}.+$"), "wider than " + COLUMNS + " columns");
+        complainAbout(text, TOO_WIDE, "wider than " + COLUMNS + " columns");
         complainAbout(text, UNFINISHED, "unfinished code or a disabled test");
         for (JavaText.Method method : java.methods()) {
             if (method.length() > METHOD_LINES) {

@@ -73,6 +73,12 @@ class TidyTest {
     }
 
     @Test
+    void commentsMayBeWider() {
+        assertThat(complaints("A.java", "/** %1$s\n * %1$s */\n    // %1$s\n".formatted("x".repeat(121))))
+                .isEmpty();
+    }
+
+    @Test
     void messageIsExemptFromTheLimitForFilesAndFromNoOtherRule() {
         String message = "raft-core/src/main/java/io/raftkit/consensus/Message.java";
         String tooLong = "\n".repeat(500) + "}\n";
