@@ -55,12 +55,14 @@
       junit.jupiter.execution.parallel.mode.classes.default = concurrent
       junit.jupiter.execution.parallel.config.dynamic.factor = 1.5
     </test.parallel>
-    <!-- The quick tier leaves out tests with this tag. See the profiles. -->
-    <test.excluded>full</test.excluded>
+    <!-- The quick tier leaves out tests with these tags. See the profiles. -->
+    <test.excluded>full,soak,releases</test.excluded>
     <!-- The profiles "lint" and "full" switch Spotless, Error Prone and NullAway on with these two. -->
     <lint.phase>none</lint.phase>
-    <lint.argument>-Werror</lint.argument>
-    <errorprone.argument>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(sources|test-sources)/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</errorprone.argument>
+    <lint.argument>${warnings.argument}</lint.argument>
+    <!-- .ci/run replaces it, to list the warnings of all modules before it fails. -->
+    <warnings.argument>-Werror</warnings.argument>
+    <errorprone.argument>-Xplugin:ErrorProne -XepAllErrorsAsWarnings -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(sources|test-sources)/.* -Xep:NullAway:WARN -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify}</errorprone.argument>
     <!-- For tests that end before the optimizing compiler pays off. -->
     <test.brief.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.brief.jvm>
     <argLine>${test.brief.jvm}</argLine>
@@ -76,6 +78,7 @@
     <jackson.version>2.22.4</jackson.version>
     <jackson3.version>3.2.4</jackson3.version>
     <jacoco.version>0.8.15</jacoco.version>
+    <japicmp.version>0.26.2</japicmp.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -268,6 +271,11 @@
   <build>
     <pluginManagement>
       <plugins>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>3.8.1</version>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
@@ -470,7 +478,7 @@
           <compilerArgs>
             <!-- The last two are about exported packages, and apply to Dagger's factories and released classes. -->
             <arg>-Xlint:all,-processing,-exports,-missing-explicit-ctor</arg>
-            <arg>-Werror</arg>
+            <arg>${warnings.argument}</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>${lint.argument}</arg>
@@ -537,6 +545,37 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.1</version>
+        <configuration>
+          <archive>
+            <manifest>
+              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+            </manifest>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>licence</id>
+            <phase>process-resources</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${maven.multiModuleProjectDirectory}</directory>
+                  <includes>
+                    <include>LICENSE</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin> <!-- for the IDEs of those who install RaftKit from a checkout -->
         <groupId>org.apache.maven.plugins</groupId>
@@ -611,13 +650,47 @@
       </properties>
     </profile>
     <profile>
-      <!-- The same checks, and all tests: mvn verify -Pfull -->
+      <!-- The same checks, and the full tier: mvn verify -Pfull -->
       <id>full</id>
       <properties>
         <lint.phase>initialize</lint.phase>
         <lint.argument>${errorprone.argument}</lint.argument>
-        <test.excluded>nothing</test.excluded>
+        <test.excluded>soak,releases</test.excluded>
       </properties>
+    </profile>
+    <profile>
+      <!-- The full tier, and the slow tests that have never found a fault: mvn verify -Psoak -->
+      <id>soak</id>
+      <properties>
+        <test.excluded>releases</test.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests that need the builds of the releases. Run it by .ci/run releases, which makes those. -->
+      <id>releases</id>
+      <properties>
+        <groups>releases</groups>
+        <test.excluded>planted</test.excluded>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-dependencies</id>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test-dependencies.txt</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- A test that is named on the command line runs, whatever its tier. -->

@@ -14,6 +14,7 @@
 
   <properties>
     <raftkit.main>io.raftkit.examples.Main</raftkit.main>
+    <maven.javadoc.skip>true</maven.javadoc.skip> <!-- not published -->
   </properties>
 
   <dependencies>
@@ -111,17 +112,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifest>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-          </archive>
-        </configuration>
-      </plugin>
       <plugin> <!-- simulated nodes log each of their faults -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

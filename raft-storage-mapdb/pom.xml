@@ -104,7 +104,6 @@
       <id>soak</id>
       <properties>
         <raftkit.kills>1000</raftkit.kills>
-        <test.excluded>nothing</test.excluded>
       </properties>
     </profile>
   </profiles>

@@ -9,9 +9,9 @@ import java.nio.file.Path;
  *
  * @param printed both of its output streams
  */
-record Outcome(int status, String printed) {
+public record Outcome(int status, String printed) {
     /** Runs a process to its end, and keeps what it prints in {@code output}. */
-    static Outcome of(ProcessBuilder builder, Path output) throws IOException, InterruptedException {
+    public static Outcome of(ProcessBuilder builder, Path output) throws IOException, InterruptedException {
         Process process = builder.redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

@@ -55,7 +55,7 @@ public final class SeparateMaven {
     }
 
     /** The version of RaftKit. */
-    static String version() throws IOException {
+    public static String version() throws IOException {
         Matcher version = VERSION.matcher(Files.readString(ROOT.resolve("bom").resolve("pom.xml")));
         assertThat(version.find()).isTrue();
         return version.group(1);

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** What is API, and which internal types may cross the boundary of a layer or a module. */
-final class Boundaries {
+public final class Boundaries {
     /** Programs use the public types of these packages, so those stay compatible. All other packages are internal. */
     static final Set<String> API_PACKAGES = Set.of(
             "io.raftkit",
@@ -96,5 +96,16 @@ final class Boundaries {
             "raft-bench",
             Set.of("consensus.Effect", "consensus.Input", "consensus.RaftCore", "consensus.RecoveredState"));
 
+    /** Users implement it to benchmark their adapters. It is no part of a library, or of the joined Javadoc. */
+    private static final String ADAPTER_FACTORY = "io.raftkit.bench.AdapterFactory";
+
     private Boundaries() {}
+
+    /** Whether the type with this binary name is API, provided that it is public. */
+    public static boolean isApi(String name) {
+        String outermost = name.replaceFirst("\\$.*", "");
+        return API_PACKAGES.contains(outermost.replaceFirst("\\.[^.]*$", ""))
+                || API_TYPES.contains(outermost)
+                || outermost.equals(ADAPTER_FACTORY);
+    }
 }

@@ -1,0 +1,115 @@
+package io.raftkit.system.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import io.raftkit.system.consumers.Outcome;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.platform.console.ConsoleLauncher;
+
+/**
+ * Runs the {@linkplain ApiTests tests of the API} of the last release, as it compiled them, with the jars of this build.
+ * {@code -Draftkit.release=VERSION} takes another release, and {@code -Draftkit.tests=PATTERN} only some classes.
+ */
+@Tag("releases")
+class ReleasedTestsIT {
+    private static final Path CORRECTED = Path.of("released/corrected.txt");
+
+    /** Tests of the release's own files and fixtures, which would not touch this build. */
+    private static final Pattern OF_THE_CHECKOUT = Pattern.compile(
+            "\\.system\\.(structure|manual|consumers|planted|released)\\.|\\.(Licences|Launcher|LeakRecorder)(IT|Test)");
+
+    private static final Pattern PASSED = Pattern.compile("\\d+ tests successful");
+
+    @TestFactory
+    Stream<DynamicTest> testsOfTheReleasePass() throws IOException {
+        List<Release> all = Release.all();
+        Release release = new Release(
+                System.getProperty("raftkit.release", all.get(all.size() - 1).version()));
+        ApiTests tests = new ApiTests(release.build());
+        List<DynamicTest> runs = new ArrayList<>();
+        for (String module : release.build().modules()) {
+            List<String> classes = tests.of(module).stream()
+                    .filter(OF_THE_CHECKOUT.asPredicate().negate())
+                    .filter(Pattern.compile(System.getProperty("raftkit.tests", ""))
+                            .asPredicate())
+                    .toList();
+            if (!classes.isEmpty()) {
+                runs.add(dynamicTest(module, () -> run(release, module, classes)));
+            }
+        }
+        assertThat(runs).as("modules with tests of the API").isNotEmpty();
+        return runs.stream();
+    }
+
+    private static void run(Release release, String module, List<String> classes) throws Exception {
+        ProcessBuilder junit = OtherJvm.of(
+                classPath(release.build(), module),
+                "-ea",
+                ConsoleLauncher.class.getName(),
+                "execute",
+                "--disable-ansi-colors",
+                "--details=summary",
+                "--fail-if-no-tests",
+                "--exclude-tag=seeds|soak|releases",
+                "--config=junit.jupiter.execution.timeout.default=10m",
+                "--config=junit.jupiter.execution.timeout.thread.mode.default=separate_thread");
+        classes.forEach(name -> junit.command().add("--select-class=" + name));
+        corrected(release).forEach(test -> junit.command().add("--exclude-methodname=.*\\." + Pattern.quote(test)));
+        junit.directory(release.build().root().resolve(module).toFile());
+        Path output = release.build().target(module).resolve("with-new-jars.txt");
+
+        Outcome outcome = Outcome.of(junit, output);
+
+        String summary = outcome.printed().substring(outcome.printed().lastIndexOf("\nFailures (") + 1);
+        assertThat(outcome.status())
+                .as("%s of %s, see %s%n%s", module, release, output, summary)
+                .isZero();
+        String passed =
+                PASSED.matcher(summary).results().findFirst().orElseThrow().group();
+        System.out.printf("%s of %s: %d classes, %s%n", module, release, classes.size(), passed);
+    }
+
+    /** The tests that expect a result which was corrected since, as {@code Class#method}. */
+    private static List<String> corrected(Release release) throws IOException {
+        List<String> lines = Files.readAllLines(CORRECTED).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+        assertThat(lines)
+                .allSatisfy(line -> assertThat(line)
+                        .as("a line of %s has a version, Class#method, and the reason", CORRECTED)
+                        .matches("[\\d.]+ [\\w$]+#\\w+ \\S.+"));
+        return lines.stream()
+                .map(line -> line.split(" ", 3))
+                .filter(parts -> parts[0].equals(release.version()))
+                .map(parts -> parts[1])
+                .toList();
+    }
+
+    /** Tests and fixtures are those of the release. All else is what a user gets who changes RaftKit's version. */
+    private static String classPath(Build release, String module) throws IOException {
+        List<Path> entries = new ArrayList<>();
+        entries.add(release.target(module).resolve("test-classes"));
+        entries.add(Build.CURRENT.jar(module));
+        for (Path dependency : Build.CURRENT.testDependencies(module)) {
+            String name = dependency.getFileName().toString();
+            String owner = name.replace("-" + Build.CURRENT.version() + "-tests.jar", "");
+            entries.add(owner.equals(name) ? dependency : release.target(owner).resolve("test-classes"));
+        }
+        Build.CURRENT.testDependencies("raft-system-tests").stream()
+                .filter(jar -> jar.getFileName().toString().matches("(junit-platform|open-test)-.*"))
+                .forEach(entries::add);
+        return entries.stream().distinct().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+}
