@@ -99,11 +99,10 @@ public final class ServerMetrics implements AutoCloseable {
         new UptimeMetrics().bindTo(registry);
     }
 
-    /** Two of Micrometer's names break the rules of Prometheus, so these meters get the names that it expects. */
+    /** Two of Micrometer's names break the rules of Prometheus, so these meters have a second name. */
     private static void bindProcessor(MeterRegistry registry) {
         new ProcessorMetrics().bindTo(registry);
-        registry.find("system.cpu.count").meters().forEach(registry::remove);
-        registry.find("process.cpu.time").meters().forEach(registry::remove);
+
         Gauge.builder("system.cpu.cores", Runtime.getRuntime()::availableProcessors)
                 .description("The processors that the JVM may use")
                 .register(registry);
