@@ -52,6 +52,7 @@ public interface RaftAccess {
      * <p>A node that gets no further events fails the future with the reason of its health, within five election
      * timeouts: with {@code NotLeaderException} if it is cut off or no member, otherwise with {@code
      * UnreachableException}, for example if its state machine hangs. Ask again with the same index, there or elsewhere.
+     * With the system property {@code io.raftkit.patientEvents=true} at the node, the future keeps waiting instead.
      *
      * <p>Of several {@link StateMachines}, these are the events of the first. For the others, see {@link #machine}.
      */

@@ -35,6 +35,10 @@ final class HealthWatch {
     /** Election timeouts between two probes of a quiet group's apply loop, at least. */
     private static final int TIMEOUTS_PER_QUIET_PROBE = 5;
 
+    /** For programs of 0.2.0, whose loops over events end at a failure. A system property needs no change to them. */
+    private static final String PATIENT_EVENTS = "io.raftkit.patientEvents";
+
+    private final boolean areEventsPatient = Boolean.getBoolean(PATIENT_EVENTS);
     private final NodeSettings settings;
     private final RaftLoop raftLoop;
     private final ServiceProbe probe;
@@ -148,7 +152,7 @@ final class HealthWatch {
 
     /** Only once in a turn, so that a client that asks again at once does not spin. */
     private void failEvents(NodeHealth health) {
-        if (isFailingEvents.compareAndSet(false, true)) {
+        if (!areEventsPatient && isFailingEvents.compareAndSet(false, true)) {
             loops.bulk().executeApart(lifecycle.guard(() -> {
                 isFailingEvents.set(false);
                 events.close(() -> noEvents(health));
@@ -157,7 +161,8 @@ final class HealthWatch {
     }
 
     private static RaftException noEvents(NodeHealth health) {
-        String message = "no events can be served here: " + health.reason();
+        String message = "no events can be served here: " + health.reason()
+                + ". Ask again, or start the node's JVM with -D" + PATIENT_EVENTS + "=true to keep waiting";
         return switch (health.cause()) {
             case REMOVED, LOST_DATA, NOT_A_MEMBER, NO_LEADER -> new NotLeaderException(message, null);
             default -> new UnreachableException(message);
