@@ -135,6 +135,8 @@ public final class RaftServerBuilder {
     final TlsFiles tlsFiles = new TlsFiles();
     boolean isPlainText;
     boolean isHttpOpen;
+    boolean openAdmin;
+    boolean openJoin;
     boolean isAnnouncedOnly;
 
     @Nullable

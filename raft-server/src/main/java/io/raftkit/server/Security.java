@@ -6,7 +6,9 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.routes.AccessTokens;
+import io.raftkit.server.setup.Addresses;
 import io.raftkit.server.setup.BadInputException;
+import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.server.setup.JoinRules;
 import io.raftkit.server.setup.PeerSecurity;
 import io.raftkit.server.setup.ServerPlan;
@@ -45,6 +47,7 @@ final class Security {
         if (peers.tls() != null && peers.plainText()) {
             throw new BadInputException("node " + plan.self().id() + " has both TLS and --plain-text: choose one");
         }
+        requireConsistent(plan.self());
         if (settings.transport == null && !settings.isInMemory) {
             peers.requireAllowed(plan);
         }
@@ -58,6 +61,19 @@ final class Security {
         HostPort http = plan.self().http();
         if (http != null && !peers.plainText()) {
             accessAt(http).requireAllowed(plan.self().id());
+        }
+    }
+
+    private void requireConsistent(ClusterNode self) {
+        if (settings.openJoin && (join != null || settings.isAnnouncedOnly)) {
+            throw new BadInputException("node " + self.id() + " has both --open-join and "
+                    + (join == null ? "--announced-only" : "--join-token-file") + ": choose one");
+        }
+        HostPort http = self.http();
+        boolean isLocalNode = settings.groups == null && http != null && Addresses.isLoopback(http);
+        if (settings.openAdmin && (admin != null || !isLocalNode)) {
+            throw new BadInputException("node " + self.id() + " cannot have --open-admin, which is for a server with"
+                    + " HTTP on loopback, without groups and without --admin-token-file");
         }
     }
 
@@ -84,7 +100,10 @@ final class Security {
     /** The rules for HTTP at this address. */
     AccessTokens accessAt(HostPort http) {
         AccessTokens rules = new AccessTokens(admin, client, http, settings.isHttpOpen, refusals::worded);
-        return settings.groups == null ? rules : rules.ofHost();
+        if (settings.groups != null) {
+            return rules.ofHost();
+        }
+        return settings.openAdmin ? rules.withOpenAdministration() : rules;
     }
 
     /** The options of the client port. With any token for requests, every client needs one. */
@@ -138,6 +157,9 @@ final class Security {
         List<byte[]> digests = Stream.concat(tokens(join).stream(), tokens(admin).stream())
                 .map(TokenFile::digest)
                 .toList();
+        if (settings.openJoin) { // the tokens still prove this node to members that ask for one
+            return new JoinRules(digests, false, false, true);
+        }
         boolean hasTokens = !digests.isEmpty() || client != null;
         boolean isOpen = !hasTokens && peers.tls() == null && !settings.isAnnouncedOnly;
         return new JoinRules(digests, hasTokens, settings.isAnnouncedOnly, isOpen);

@@ -142,6 +142,8 @@ final class ServerSettings {
                 of("tlsPasswordFile", Path.class, (server, value) -> server.tlsFiles.password = value),
                 of("plainText", Boolean.class, (server, value) -> server.isPlainText = value),
                 of("openHttp", Boolean.class, (server, value) -> server.isHttpOpen = value),
+                of("openAdmin", Boolean.class, (server, value) -> server.openAdmin = value),
+                of("openJoin", Boolean.class, (server, value) -> server.openJoin = value),
                 of("announcedOnly", Boolean.class, (server, value) -> server.isAnnouncedOnly = value),
                 of("adminTokenFile", Path.class, RaftServerBuilder::adminTokenFile),
                 of("clientTokenFile", Path.class, RaftServerBuilder::clientTokenFile),

@@ -42,6 +42,16 @@ final class SecurityFlags {
                             + " all trusted.")
     private boolean openHttp;
 
+    @Option(
+            names = "--open-admin",
+            description = "With only a client token: allow administration on loopback without any token.")
+    private boolean openAdmin;
+
+    @Option(
+            names = "--open-join",
+            description = "Every node that can connect may join without a token, also after its removal.")
+    private boolean openJoin;
+
     /** How nodes authenticate each other. */
     static final class Peers {
         @ArgGroup(exclusive = false)

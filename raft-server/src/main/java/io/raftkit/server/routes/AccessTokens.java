@@ -39,6 +39,9 @@ public final class AccessTokens {
     /** Whether the server hosts groups. Otherwise, the paths of groups are the application's. */
     private final boolean isHost;
 
+    /** Whether a clients' token leaves administration on loopback open, as in 0.1.0. */
+    private final boolean isAdminOpen;
+
     /**
      * The rules of one server.
      *
@@ -53,16 +56,17 @@ public final class AccessTokens {
             HostPort http,
             boolean isOpen,
             UnaryOperator<String> wording) {
-        this(new Tokens(admin, client), http, isOpen, wording, false);
+        this(new Tokens(admin, client, false), http, isOpen, wording, false);
     }
 
     private record Tokens(
-            @Nullable TokenFile admin, @Nullable TokenFile client) {}
+            @Nullable TokenFile admin, @Nullable TokenFile client, boolean isAdminOpen) {}
 
     private AccessTokens(Tokens tokens, HostPort http, boolean isOpen, UnaryOperator<String> wording, boolean isHost) {
         this.isHost = isHost;
         this.admin = tokens.admin();
         this.client = tokens.client();
+        this.isAdminOpen = tokens.isAdminOpen();
         this.http = http;
         this.isOnLoopback = Addresses.isLoopback(http);
         this.isOpen = isOpen;
@@ -71,7 +75,12 @@ public final class AccessTokens {
 
     /** These rules for the routes of a host. */
     public AccessTokens ofHost() {
-        return new AccessTokens(new Tokens(admin, client), http, isOpen, wording, true);
+        return new AccessTokens(new Tokens(admin, client, false), http, isOpen, wording, true);
+    }
+
+    /** These rules for a node with {@code --open-admin}. Backups stay closed, because they contain all data. */
+    public AccessTokens withOpenAdministration() {
+        return new AccessTokens(new Tokens(admin, client, true), http, isOpen, wording, isHost);
     }
 
     /**
@@ -96,11 +105,14 @@ public final class AccessTokens {
         }
         boolean isAdminPath = isHost ? GroupPath.isAdministration(path) : ServerRoutes.isAdministration(path);
         boolean isAdministration = isAdminPath && !request.method().equals("GET");
+        boolean canBeOpened = isOnLoopback && !isHost && !path.equals(BackupRoute.PATH);
         // Behind a proxy on this host, every request seems to come from this host.
-        if (isAdministration && admin == null && (client != null || !isOnLoopback)) {
+        boolean needsOwnToken = (client != null || !isOnLoopback) && !(canBeOpened && isAdminOpen);
+        if (isAdministration && admin == null && needsOwnToken) {
             return forbidden("this server allows no changes of " + (isHost ? "groups, " : "")
                     + "members or leader, and no snapshots,"
-                    + " without a token of their own: start it with --admin-token-file");
+                    + " without a token of their own: start it with --admin-token-file"
+                    + (canBeOpened ? ", or with --open-admin to trust every process and proxy on its machine" : ""));
         }
         TokenFile needed = isAdministration ? admin : client;
         if (needed == null) {

@@ -25,6 +25,7 @@ public record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAn
     private static final String ADVICE = "add it with POST /members, and it may join within an hour";
     private static final String NO_TOKEN =
             "it has no token of the cluster: start it with the members' --admin-token-file or --join-token-file, or ";
+    private static final String OPEN = "; members with --open-join admit every node that can connect";
     private static final String ALGORITHM = "HmacSHA256";
 
     /** Applies the rules, with {@code isRemoved} for the nodes that were removed from the cluster. */
@@ -36,15 +37,15 @@ public record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAn
                     return Optional.of("only nodes that were added before may join: " + ADVICE);
                 }
                 if (!mayReturn && isRemoved.test(applicant.id())) {
-                    return Optional.of("it was removed from the cluster: " + ADVICE);
+                    return Optional.of("it was removed from the cluster: " + ADVICE + OPEN);
                 }
-                return lacksToken(applicant, proof) ? Optional.of(NO_TOKEN + ADVICE) : Optional.empty();
+                return lacksToken(applicant, proof) ? Optional.of(NO_TOKEN + ADVICE + OPEN) : Optional.empty();
             }
 
             @Override
             public Optional<String> objectionToReturn(Member applicant, Bytes proof) {
                 return lacksToken(applicant, proof)
-                        ? Optional.of(NO_TOKEN + "re-add it with POST /members/" + applicant.id() + "/readmit")
+                        ? Optional.of(NO_TOKEN + "re-add it with POST /members/" + applicant.id() + "/readmit" + OPEN)
                         : Optional.empty();
             }
 

@@ -1,0 +1,113 @@
+package io.raftkit.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.Member;
+import io.raftkit.model.Suffrage;
+import io.raftkit.server.http.HttpRequest;
+import io.raftkit.server.setup.Addresses;
+import io.raftkit.spi.Admission;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each refusal of something that 0.1.0 allowed names the setting that allows it again. */
+class SecurityTest {
+    private static final Member APPLICANT = Member.joining(Endpoint.parse("n2=:2"), Suffrage.LEARNER);
+
+    private final RaftServerBuilder settings = RaftServer.builder().inMemory().http(":1");
+    private Path token = Path.of("");
+
+    @BeforeEach
+    void writeToken(@TempDir Path directory) throws IOException {
+        token = Files.writeString(directory.resolve("token"), "0123456789abcdef");
+    }
+
+    private Security security() {
+        return new Security(settings, settings.plan(), settings.refusals());
+    }
+
+    /** The refusal of a POST; empty if it is allowed. */
+    private String refusal(String http, String path, Map<String, String> headers) {
+        return security()
+                .accessAt(Addresses.parse(http))
+                .refusal(new HttpRequest("POST", path, null, headers, Bytes.EMPTY))
+                .map(answer -> answer.body().toUtf8())
+                .orElse("");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/members", "/leader", "/snapshot"})
+    void administrationBesideAClientTokenNeedsOpenAdmin(String path) {
+        settings.clientTokenFile(token);
+        assertThat(refusal(":1", path, Map.of())).contains("'openAdmin'");
+
+        settings.set("openAdmin", "true");
+        assertThat(refusal(":1", path, Map.of())).isEmpty();
+    }
+
+    @Test
+    void openAdminOpensNothingElse() {
+        settings.clientTokenFile(token).set("openAdmin", "true");
+
+        assertThat(refusal(":1", "/a=b", Map.of())).contains("needs a token");
+        assertThat(refusal(":1", "/backup", Map.of())).endsWith("'adminTokenFile'\n");
+        assertThat(refusal("0.0.0.0:1", "/leader", Map.of())).endsWith("'adminTokenFile'\n");
+        assertThat(refusal(":1", "/leader", Map.of("origin", "http://a.example")))
+                .contains("web page");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"origin=http://a.example", "host=a.example", "sec-fetch-site=cross-site"})
+    void webPagesAndForeignNamesNeedOpenHttp(String header) {
+        String[] parts = header.split("=", 2);
+        assertThat(refusal(":1", "/a=b", Map.of(parts[0], parts[1]))).contains("'openHttp'");
+
+        settings.set("openHttp", "true");
+        assertThat(refusal(":1", "/a=b", Map.of(parts[0], parts[1]))).isEmpty();
+    }
+
+    @Test
+    void otherMachinesNeedOpenHttp() {
+        settings.http("0.0.0.0:1");
+        assertThatThrownBy(this::security).hasMessageContaining("--open-http");
+
+        settings.set("openHttp", "true");
+        assertThat(refusal("0.0.0.0:1", "/a=b", Map.of())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void joiningWithoutATokenNeedsOpenJoin(boolean wasRemoved) {
+        settings.adminTokenFile(token);
+        Admission closed = security().admission(id -> wasRemoved);
+        Bytes proof = closed.proof(APPLICANT);
+        assertThat(closed.objection(APPLICANT, Bytes.EMPTY).orElseThrow()).contains("'openJoin'");
+        assertThat(closed.objectionToReturn(APPLICANT, Bytes.EMPTY).orElseThrow())
+                .contains("'openJoin'");
+
+        settings.set("openJoin", "true");
+        Admission open = security().admission(id -> wasRemoved);
+        assertThat(open.objection(APPLICANT, Bytes.EMPTY)).isEmpty();
+        assertThat(open.objectionToReturn(APPLICANT, Bytes.EMPTY)).isEmpty();
+        assertThat(open.proof(APPLICANT)).isEqualTo(proof);
+    }
+
+    @Test
+    void contradictorySettingsAreRefused() {
+        settings.adminTokenFile(token).set("openAdmin", "true");
+        assertThatThrownBy(this::security).hasMessageContaining("cannot have --open-admin");
+
+        settings.set("openJoin", "true").set("announcedOnly", "true");
+        assertThatThrownBy(this::security).hasMessageContaining("both --open-join and --announced-only");
+    }
+}
