@@ -62,6 +62,12 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource> <!-- writes the version for RaftKitVersion -->
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>io.github.ascopes</groupId>

@@ -13,6 +13,7 @@ import io.raftkit.model.DrainProgress;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftKitVersion;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,7 @@ public final class RaftHost implements AutoCloseable {
     private final MissingReplicas missing;
 
     RaftHost(HostSettings settings, HostPorts ports, @Nullable Consumer<GroupBuilder> setup) {
+        LOG.info("{} starts with RaftKit {}", settings, RaftKitVersion.current());
         this.settings = settings;
         this.setup = setup;
         this.replicas = new Replicas(settings, ports);

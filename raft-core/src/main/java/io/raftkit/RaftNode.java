@@ -6,6 +6,7 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
@@ -82,6 +83,14 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     /** The id of this node. */
     public NodeId id() {
         return monitor.id();
+    }
+
+    /**
+     * The highest levels that this node supports: its {@code newestFeatures} and {@code applicationVersion}. Those in
+     * force are in the configuration of its {@link #status}.
+     */
+    public Levels supportedLevels() {
+        return monitor.supportedLevels();
     }
 
     /**

@@ -17,6 +17,7 @@ import io.raftkit.error.RaftException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.spi.StateMachine;
@@ -168,17 +169,15 @@ public final class Main {
         command.getErr().flush();
     }
 
-    /** Reads the version from the manifest of the jar. */
+    /** Names the version of RaftKit. */
     public static final class Version implements IVersionProvider {
         @Spec
         private @Nullable CommandSpec command;
 
         @Override
         public String[] getVersion() {
-            String version = Main.class.getPackage().getImplementationVersion();
-            return new String[] {
-                Objects.requireNonNull(command).name() + " " + (version == null ? "(not from a jar)" : version)
-            };
+
+            return new String[] {Objects.requireNonNull(command).name() + " " + RaftKitVersion.current()};
         }
     }
 

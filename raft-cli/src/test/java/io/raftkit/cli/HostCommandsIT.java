@@ -8,6 +8,7 @@ import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.RaftServer;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.nio.file.Path;
@@ -266,5 +267,28 @@ class HostCommandsIT {
         start(1, 3);
         assertThat(add(1, "kept")).isEqualTo(2);
         assertThat(add(1, "lost")).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--server", "--client"})
+    void statusNamesTheVersionsOfHostsAndTheIdAndLevelsOfAGroup(String option) {
+        way = option;
+        start(1);
+        RaftNode node = server(1)
+                .host()
+                .group("a")
+                .members(List.of(endpoint(1)))
+                .applicationVersion(7)
+                .start();
+        String version = RaftKitVersion.current();
+
+        assertThat(await("features 2 of 2, application 7 of 7", "status", "--group", "a")
+                        .output())
+                .contains("RaftKit " + version + ", cluster "
+                        + node.status().configuration().clusterId());
+        assertThat(run("status").output()).contains("(RaftKit " + version + ")");
+        assertThat(run("status", "--json").output()).contains("\"version\" : \"" + version);
+        assertThat(fails(run("status", "--ignore-problems"))).contains("needs --group");
+        assertThat(Tool.run("--version").output()).isEqualToIgnoringNewLines("raftkit " + version);
     }
 }

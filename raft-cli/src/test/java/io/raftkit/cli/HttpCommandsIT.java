@@ -127,4 +127,34 @@ class HttpCommandsIT {
         answers.put("/snapshot", new Answer(200, "it is being written: see GET /status"));
         assertFails(run("snapshot", "take"), "not complete");
     }
+
+    @Test
+    void problemNamesTheOptionThatAsksOnlyForALeaderAndAnswers() {
+        view("'b'", "no disk space");
+        assertFails(run("status"), "--ignore-problems");
+        assertThat(run("status", "--ignore-problems").exitCode()).isZero();
+
+        view("", "no disk space");
+        assertFails(run("status", "--ignore-problems"), "not connected to a");
+    }
+
+    @Test
+    void refusedSnapshotNamesTheOptionThatTakesIt() {
+        answers.put("/backup", new Answer(503, "a is behind"));
+
+        assertFails(run("snapshot", "take"), "--stale");
+    }
+
+    @Test
+    void mixedVersionsChangeOnlyTheEndOfTheHeading() {
+        answers.put("/ui/nodes/a", new Answer(200, "{'role': 'follower', 'term': 1}"));
+        answers.put("/ui/nodes/b", new Answer(200, "{'role': 'leader', 'term': 1, 'version': '0.4.0'}"));
+
+        assertThat(run("status").output().lines())
+                .containsExactly(
+                        "NODE  ROLE      TERM  COMMITTED  APPLIED  CONNECTED TO  PROBLEM"
+                                + "  (RaftKit 0.4.0/?, cluster ?, features ? of ?, application ? of ?)",
+                        "a     follower  1     -          -",
+                        "b     leader    1     -          -");
+    }
 }

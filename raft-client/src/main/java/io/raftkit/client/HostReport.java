@@ -8,6 +8,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.ServerRole;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,6 +16,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,6 +91,7 @@ public record HostReport(NodeId host, String address, List<Replica> replicas, St
                 }
                 target.writeUTF(replica.problem());
             }
+            target.writeUTF(RaftKitVersion.current());
         } catch (IOException e) {
             throw new IllegalArgumentException("this report cannot be sent: " + e.getMessage(), e);
         }
@@ -101,7 +104,21 @@ public record HostReport(NodeId host, String address, List<Replica> replicas, St
      * @throws IllegalArgumentException if the bytes are not a report
      */
     static HostReport decode(Bytes encoded) {
+        return read(new DataInputStream(encoded.asInputStream()));
+    }
+
+    /** The version of RaftKit that follows a report; empty from a host before 0.4.0. */
+    static Optional<String> decodeVersion(Bytes encoded) {
         try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {
+            var unused = read(source);
+            return source.available() == 0 ? Optional.empty() : Optional.of(source.readUTF());
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the version of a host is incomplete", e);
+        }
+    }
+
+    private static HostReport read(DataInputStream source) {
+        try {
             NodeId host = NodeId.of(source.readUTF());
             String address = source.readUTF();
             List<Replica> replicas = new ArrayList<>();

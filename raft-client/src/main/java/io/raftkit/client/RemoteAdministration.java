@@ -7,6 +7,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.SnapshotStream;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -28,6 +29,12 @@ public final class RemoteAdministration implements Administration {
     /** Describes a server. Fails with {@code UnreachableException} at once if it does not run. */
     public CompletableFuture<ServerReport> report(NodeId server) {
         return askOnce(server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReport.decode(reply.body()));
+    }
+
+    /** The versions of a server; empty if it runs a release before 0.4.0. Fails like {@link #report}. */
+    public CompletableFuture<Optional<ServerVersions>> versions(NodeId server) {
+        return askOnce(
+                server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReport.decodeVersions(reply.body()));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,13 @@ public final class RemoteHosts {
         var unused = census.answer.whenComplete((reports, failure) -> servers.forget(stop));
         servers.schedule(Duration.ZERO, census::askNewHosts);
         return census.answer;
+    }
+
+    /** The version of RaftKit on a host that is listed or was in {@link #reports}; empty before 0.4.0. */
+    public CompletableFuture<Optional<String>> version(NodeId host) {
+        Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
+        return new SingleCall<>(calls, request, servers.get(host), reply -> HostReport.decodeVersion(reply.body()))
+                .send();
     }
 
     /**

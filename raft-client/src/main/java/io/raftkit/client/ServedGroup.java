@@ -164,9 +164,7 @@ final class ServedGroup {
                                 target.accept(answer(number, applied, failure == null ? null : ofCommand(failure))));
             case READ -> read(target, request);
             case EVENTS -> follow(target, request);
-            case STATUS ->
-                target.accept(new Frame(
-                        Kind.ANSWER, number, 0, "", ServerReport.of(node).encode()));
+            case STATUS -> target.accept(new Frame(Kind.ANSWER, number, 0, "", ServerReport.describe(node)));
             case MEMBERS, TRANSFER, SNAPSHOT ->
                 administer(request)
                         .whenComplete((index, failure) -> target.accept(

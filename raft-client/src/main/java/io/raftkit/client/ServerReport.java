@@ -3,10 +3,12 @@ package io.raftkit.client;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.ServerRole;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,7 +17,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The status that a server reports.
@@ -31,6 +35,11 @@ public record ServerReport(NodeStatus status, NodeHealth health, List<NodeId> co
      */
     private static final int CONFIGURATION_FORMAT = 3;
 
+    /** The encoded report of a node, with its versions. */
+    static Bytes describe(RaftNode node) {
+        return of(node).encode(new ServerVersions(RaftKitVersion.current(), node.supportedLevels()));
+    }
+
     static ServerReport of(RaftNode node) {
         return new ServerReport(
                 node.status(),
@@ -41,8 +50,13 @@ public record ServerReport(NodeStatus status, NodeHealth health, List<NodeId> co
                         .toList());
     }
 
-    /** The encoded form. Later versions may only append to it. */
+    /** The encoded form of 0.3.0, which has no versions. */
     Bytes encode() {
+        return encode(null);
+    }
+
+    /** The encoded form. Later versions may only append to it. */
+    Bytes encode(@Nullable ServerVersions versions) {
         ByteArrayOutputStream encoded = new ByteArrayOutputStream();
         try (DataOutputStream target = new DataOutputStream(encoded)) {
             NodeId leader = status.leader();
@@ -69,6 +83,11 @@ public record ServerReport(NodeStatus status, NodeHealth health, List<NodeId> co
                 target.writeUTF(each.value());
             }
             target.writeUTF(health.cause().name());
+            if (versions != null) {
+                target.writeUTF(versions.raftKit());
+                target.writeInt(versions.supported().features());
+                target.writeInt(versions.supported().application());
+            }
         } catch (IOException e) {
             throw new IllegalArgumentException("this status cannot be sent: " + e.getMessage(), e);
         }
@@ -81,7 +100,23 @@ public record ServerReport(NodeStatus status, NodeHealth health, List<NodeId> co
      * @throws IllegalArgumentException if the bytes are not a report
      */
     static ServerReport decode(Bytes encoded) {
+        return read(new DataInputStream(encoded.asInputStream()));
+    }
+
+    /** The versions that follow a report; empty from a server before 0.4.0. */
+    static Optional<ServerVersions> decodeVersions(Bytes encoded) {
         try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {
+            var unused = read(source);
+            return source.available() == 0
+                    ? Optional.empty()
+                    : Optional.of(new ServerVersions(source.readUTF(), new Levels(source.readInt(), source.readInt())));
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the versions of a server are incomplete", e);
+        }
+    }
+
+    private static ServerReport read(DataInputStream source) {
+        try {
             NodeStatus status = status(source);
             NodeHealth health = new NodeHealth(
                     source.readBoolean(), source.readBoolean(), Duration.ofNanos(source.readLong()), source.readUTF());

@@ -9,10 +9,12 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.ServerRole;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,5 +33,31 @@ class ServerReportTest {
 
         assertThat(HexFormat.of().formatHex(encoded.toByteArray())).contains(lengthAndFormat);
         assertThat(ServerReport.decode(encoded)).isEqualTo(report);
+    }
+
+    @Test
+    void versionsFollowTheReportThatEarlierReleasesReadAndWrite() {
+        Configuration configuration = new Configuration(ClusterId.NONE, List.of());
+        ServerReport report = new ServerReport(
+                new NodeStatus(NodeId.of("n1"), ServerRole.FOLLOWER, 1, null, 1, 1, 1, 1, 0, configuration, 1),
+                new NodeHealth(true, true, Duration.ZERO, ""),
+                List.of());
+        ServerVersions versions = new ServerVersions("0.4.0", new Levels(2, 7));
+        Bytes encoded = report.encode(versions);
+
+        assertThat(encoded.toByteArray()).startsWith(report.encode().toByteArray());
+        assertThat(ServerReport.decode(encoded)).isEqualTo(report);
+        assertThat(ServerReport.decodeVersions(encoded)).contains(versions);
+        assertThat(ServerReport.decodeVersions(report.encode())).isEmpty();
+    }
+
+    @Test
+    void versionOfAHostFollowsTheReportOfEarlierReleases() {
+        byte[] earlier = HexFormat.of().parseHex("00016100016200000000");
+        Bytes encoded = HostReport.decode(Bytes.wrap(earlier)).encode();
+
+        assertThat(encoded.toByteArray()).startsWith(earlier);
+        assertThat(HostReport.decodeVersion(encoded)).contains(RaftKitVersion.current());
+        assertThat(HostReport.decodeVersion(Bytes.wrap(earlier))).isEmpty();
     }
 }

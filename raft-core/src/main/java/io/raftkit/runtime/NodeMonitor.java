@@ -1,6 +1,7 @@
 package io.raftkit.runtime;
 
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
@@ -39,6 +40,11 @@ public final class NodeMonitor {
     /** See {@code RaftNode.status}. */
     public NodeStatus status() {
         return started().status();
+    }
+
+    /** See {@code RaftNode.supportedLevels}. */
+    public Levels supportedLevels() {
+        return settings.levels();
     }
 
     /** See {@code RaftNode.health}. */

@@ -7,10 +7,12 @@ import io.raftkit.libraries.Library;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
+import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.request.ClientRequests;
@@ -120,6 +122,9 @@ public final class NodeRuntime implements AutoCloseable {
     public synchronized void start() {
         if (node != null || isClosing.get()) {
             throw new IllegalStateException(settings + " can be started once only");
+        }
+        if (ports.hosting().equals(Hosting.LONE)) { // a host logs it once for all groups
+            LOG.info("{} starts with RaftKit {}", settings, RaftKitVersion.current());
         }
         if (commandLimit.isContradictory()) {
             LOG.warn("{} will refuse some commands: {}", settings, commandLimit);

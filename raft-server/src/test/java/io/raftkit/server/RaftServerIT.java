@@ -17,6 +17,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
@@ -393,5 +394,19 @@ class RaftServerIT {
         assertThat(send(joined, "DELETE", "/members/n2").join()).startsWith("200 ");
 
         assertThat(leader.node().status().configuration().voters()).containsExactly(NodeId.of("n1"));
+    }
+
+    @Test
+    void statusNamesTheVersionTheClusterAndItsLevels() {
+        RaftServer server =
+                start(counter().inMemory().http(":0").set("newestFeatures", "1").set("applicationVersion", "7"));
+        assertThat(add(server)).isOne();
+
+        assertThat(send(server, "GET", "/status").join().replace('"', '\''))
+                .contains(
+                        "'version':'" + RaftKitVersion.current(),
+                        "'clusterId':'" + server.node().status().configuration().clusterId(),
+                        "'featureLevel':1,'applicationVersion':7",
+                        "'supportedFeatureLevel':1,'supportedApplicationVersion':7");
     }
 }

@@ -7,10 +7,12 @@ import io.raftkit.client.GroupClient;
 import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteAdministration;
 import io.raftkit.client.ServerReport;
+import io.raftkit.client.ServerVersions;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -126,13 +129,21 @@ final class ClientAccess implements ClusterAccess {
     public ObjectNode servers() throws IOException {
         Configuration configuration = status().configuration();
         Map<NodeId, CompletableFuture<ServerReport>> reports = new TreeMap<>();
-        known().forEach(server -> reports.computeIfAbsent(server.id(), administration::report));
+        Map<NodeId, CompletableFuture<Optional<ServerVersions>>> versions = new TreeMap<>();
+        for (Endpoint server : known()) {
+            reports.computeIfAbsent(server.id(), administration::report);
+            versions.computeIfAbsent(server.id(), administration::versions);
+        }
         ObjectNode views = Cluster.JSON.createObjectNode();
         configuration
                 .members()
                 .forEach(member -> views.putObject(member.id().value()).put("reason", "not named by --client"));
         reports.forEach((id, report) -> {
-            JsonNode view = view(report);
+            ObjectNode view = view(report);
+            Objects.requireNonNull(versions.get(id))
+                    .exceptionally(failure -> Optional.empty())
+                    .join()
+                    .ifPresent(known -> add(known, view));
             if (view.has("role") || configuration.concerns(id)) { // otherwise a former member
                 views.set(id.value(), view);
             }
@@ -140,7 +151,13 @@ final class ClientAccess implements ClusterAccess {
         return views;
     }
 
-    private static JsonNode view(CompletableFuture<ServerReport> answer) {
+    private static void add(ServerVersions versions, ObjectNode view) {
+        view.put("version", versions.raftKit());
+        view.put("supportedFeatureLevel", versions.supported().features());
+        view.put("supportedApplicationVersion", versions.supported().application());
+    }
+
+    private static ObjectNode view(CompletableFuture<ServerReport> answer) {
         ObjectNode view = Cluster.JSON.createObjectNode();
         ServerReport report;
         try {
@@ -160,6 +177,10 @@ final class ClientAccess implements ClusterAccess {
         view.put("cause", report.health().cause().name().toLowerCase(Locale.ROOT));
         ArrayNode connected = view.putArray("connected");
         report.connected().forEach(id -> connected.add(id.value()));
+        ClusterId cluster = status.configuration().clusterId();
+        view.put("clusterId", cluster.equals(ClusterId.NONE) ? null : cluster.toString());
+        view.put("featureLevel", status.configuration().levels().features());
+        view.put("applicationVersion", status.configuration().levels().application());
         return view;
     }
 

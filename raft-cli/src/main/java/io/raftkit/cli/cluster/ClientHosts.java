@@ -43,6 +43,14 @@ final class ClientHosts implements HostsAccess {
         return reports;
     }
 
+    @Override
+    public Optional<String> version(NodeId host) {
+        return client.hosts()
+                .version(host)
+                .exceptionally(failure -> Optional.empty())
+                .join();
+    }
+
     private List<HostReport> known() throws IOException {
         return reports.isEmpty() ? reports() : reports;
     }

@@ -22,6 +22,9 @@ public interface HostsAccess extends AutoCloseable {
     /** The report of each host that is known, directly or through others. */
     List<HostReport> reports() throws IOException;
 
+    /** The version of RaftKit on a host that has answered in {@link #reports}; empty if it names none. */
+    Optional<String> version(NodeId host);
+
     /** Opens a backup of a group, preferably at the first of these hosts. */
     SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException;
 

@@ -6,6 +6,7 @@ import io.raftkit.cli.cluster.Deployment.Group;
 import io.raftkit.client.HostReport;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +22,8 @@ final class HostsSummary {
      * Prints each host, and the groups with a problem of their own. Groups that only lack a host are counted in its
      * row. Returns whether all is well; a host that is gone and is no member of any group does not count.
      */
-    static boolean show(Deployment deployment, ServerOptions options) {
+    static boolean show(HostsAccess servers, ServerOptions options) throws IOException {
+        Deployment deployment = new Deployment(servers.reports());
         Map<NodeId, Long> memberships = deployment.groups().stream()
                 .flatMap(group -> group.members().stream())
                 .collect(Collectors.groupingBy(id -> id, Collectors.counting()));
@@ -37,6 +39,13 @@ final class HostsSummary {
         for (HostReport host : deployment.hosts()) {
             add(host, memberships.getOrDefault(host.host(), 0L), hosts, document.withObject("/hosts"));
         }
+        for (NodeId id : deployment.answering()) {
+            servers.version(id)
+                    .ifPresent(version -> document.withObject("/hosts")
+                            .withObjectProperty(id.value())
+                            .put("version", version));
+        }
+        hosts.annotate(VersionSummary.ofHosts(document.path("hosts")));
         document.set("troubled", json(deployment, troubled));
         options.print(document, hosts);
         options.progress("");

@@ -45,6 +45,9 @@ final class HttpHosts implements HostsAccess {
     /** The addresses for other hosts, as far as a host has named them. */
     private final Map<NodeId, String> addresses = new HashMap<>();
 
+    /** The version of RaftKit on each host that has answered; empty before 0.4.0. */
+    private final Map<NodeId, String> versions = new HashMap<>();
+
     HttpHosts(HttpAccess first) {
         this.first = first;
     }
@@ -67,6 +70,7 @@ final class HttpHosts implements HostsAccess {
             throw new IOException(first + " is a lone node, not a host of groups");
         }
         servers.put(id(own.path("id")), first);
+        versions.put(id(own.path("id")), own.path("version").asText());
         Set<String> tried = new HashSet<>();
         Deque<JsonNode> named = new ArrayDeque<>();
         own.path("hosts").forEach(named::add);
@@ -91,6 +95,7 @@ final class HttpHosts implements HostsAccess {
             JsonNode status = server.get("/status");
             if (isOfHost(status) && status.path("id").asText().equals(id.value())) {
                 servers.put(id, server);
+                versions.put(id, status.path("version").asText());
                 problems.remove(id);
                 return Optional.of(status);
             }
@@ -173,6 +178,11 @@ final class HttpHosts implements HostsAccess {
             }
         }
         return reports;
+    }
+
+    @Override
+    public Optional<String> version(NodeId host) {
+        return Optional.ofNullable(versions.get(host)).filter(version -> !version.isEmpty());
     }
 
     private static List<HostReport.Replica> replicas(HttpAccess server) throws IOException {

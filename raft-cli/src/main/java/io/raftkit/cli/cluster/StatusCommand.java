@@ -3,19 +3,25 @@ package io.raftkit.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Shows all members of a cluster. */
 @Command(
         name = "status",
         description = {
             "Shows the role, log and connections of each member, and what is wrong.",
+            "The heading names the versions of RaftKit, the cluster's id, and its levels: in force, of supported.",
             "For hosts of groups, without --group: shows each host, and the groups that have trouble."
         },
         footerHeading = "%nExamples:%n",
@@ -34,6 +40,14 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Repeat this every second, until you press Ctrl-C.")
     private boolean isWatching;
 
+    @Option(
+            names = "--ignore-problems",
+            description = "Exit with 0 if there is a leader and every member answers. For hosts, it needs --group.")
+    private boolean ignoresProblems;
+
+    @Spec
+    private @Nullable CommandSpec command;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (cluster.hasGroup()) {
@@ -43,9 +57,10 @@ public final class StatusCommand implements Callable<Integer> {
         }
         try (HostsAccess servers = cluster.hosts()) {
             ClusterAccess lone = servers.loneNodes().orElse(null);
-            return watch(() -> lone == null
-                    ? HostsSummary.show(new Deployment(servers.reports()), cluster)
-                    : show(lone.servers()));
+            if (lone == null && ignoresProblems) {
+                throw new IOException("these servers are hosts of groups: --ignore-problems needs --group");
+            }
+            return watch(() -> lone == null ? HostsSummary.show(servers, cluster) : show(lone.servers()));
         }
     }
 
@@ -79,13 +94,27 @@ public final class StatusCommand implements Callable<Integer> {
                             .collect(Collectors.joining(", ")),
                     view.path("reason").asText());
         });
+        table.annotate(VersionSummary.ofNodes(nodes));
         cluster.print(nodes, table);
         if (nodes.findValue("seenBy") != null && !cluster.isJson()) {
             cluster.out()
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
             cluster.out().println("To see their problems, run this on their hosts, or use --client.");
         }
-        return nodes.findValuesAsText("role").contains("leader")
-                && nodes.findValuesAsText("reason").stream().allMatch(String::isEmpty);
+        return nodes.findValuesAsText("role").contains("leader") && isAcceptable(nodes);
+    }
+
+    private boolean isAcceptable(ObjectNode nodes) {
+        if (nodes.findValuesAsText("reason").stream().allMatch(String::isEmpty)) {
+            return true;
+        }
+        boolean allAnswer = nodes.properties().stream()
+                .allMatch(node -> node.getValue().has("role") || node.getValue().has("seenBy"));
+        if (allAnswer && !ignoresProblems && !isWatching) {
+            PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
+            errors.println("error: a member has a problem; with --ignore-problems, the exit code is 0 all the same");
+            errors.flush();
+        }
+        return allAnswer && ignoresProblems;
     }
 }

@@ -14,6 +14,13 @@ final class Table {
         rows.add(List.of(headings));
     }
 
+    /** Appends a note to the last heading. */
+    void annotate(String note) {
+        List<String> headings = new ArrayList<>(rows.get(0));
+        headings.add(headings.remove(headings.size() - 1) + note);
+        rows.set(0, headings);
+    }
+
     void add(Object... cells) {
         rows.add(IntStream.range(0, cells.length)
                 .mapToObj(i -> Output.printable(String.valueOf(cells[i])))

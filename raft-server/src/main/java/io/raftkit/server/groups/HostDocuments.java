@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.routes.OtherServers;
@@ -48,6 +49,7 @@ record HostDocuments(HostView view, HostHealth health, Moves moves, OtherServers
                         .toList());
         moves.describeDrain(document);
         view.host().failure().ifPresent(cause -> document.put("failure", ErrorText.of(cause)));
+        document.put("version", RaftKitVersion.current());
         return document;
     }
 

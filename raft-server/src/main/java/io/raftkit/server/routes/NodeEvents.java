@@ -11,6 +11,7 @@ import io.raftkit.model.ServerRole;
 import io.raftkit.model.SnapshotProgress;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.FormerMembers;
+import io.raftkit.server.setup.Json;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.spi.NodeListener;
 import java.util.List;
@@ -117,8 +118,10 @@ public final class NodeEvents implements NodeListener {
         } else if (health.cause() == NodeHealth.Cause.LOG_DISK_FULL) {
             note = DISK_FULL;
         }
-        return HttpResponse.json(
-                StatusDocument.of(status, health, node.failure(), snapshots.list(), Optional.ofNullable(note)));
+        Map<String, @Nullable Object> document =
+                StatusDocument.fields(status, health, node.failure(), snapshots.list(), Optional.ofNullable(note));
+        document.putAll(StatusDocument.versions(status.configuration(), node.supportedLevels()));
+        return HttpResponse.json(Json.write(document));
     }
 
     @Override

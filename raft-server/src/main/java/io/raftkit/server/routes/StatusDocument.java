@@ -1,8 +1,12 @@
 package io.raftkit.server.routes;
 
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.SnapshotProgress;
 import io.raftkit.server.setup.ClusterNode;
@@ -18,8 +22,30 @@ import org.jspecify.annotations.Nullable;
 public final class StatusDocument {
     private StatusDocument() {}
 
-    /** The status; {@code obstacle} says why the node does not take part, or refuses writes. */
+    /** The status without versions; {@code obstacle} says why the node does not take part, or refuses writes. */
     public static byte[] of(
+            NodeStatus status,
+            NodeHealth health,
+            Optional<Throwable> failure,
+            List<SnapshotProgress> snapshots,
+            Optional<String> obstacle) {
+        return Json.write(fields(status, health, failure, snapshots, obstacle));
+    }
+
+    /** The version of RaftKit, the cluster's id (null before it has begun), and the levels in force and supported. */
+    public static Map<String, @Nullable Object> versions(Configuration configuration, Levels supported) {
+        ClusterId cluster = configuration.clusterId();
+        Map<String, @Nullable Object> document = new LinkedHashMap<>();
+        document.put("version", RaftKitVersion.current());
+        document.put("clusterId", cluster.equals(ClusterId.NONE) ? null : cluster.toString());
+        document.put("featureLevel", configuration.levels().features());
+        document.put("applicationVersion", configuration.levels().application());
+        document.put("supportedFeatureLevel", supported.features());
+        document.put("supportedApplicationVersion", supported.application());
+        return document;
+    }
+
+    static Map<String, @Nullable Object> fields(
             NodeStatus status,
             NodeHealth health,
             Optional<Throwable> failure,
@@ -54,7 +80,7 @@ public final class StatusDocument {
             document.put("reason", health.reason());
         }
         failure.ifPresent(cause -> document.put("failure", String.valueOf(cause.getMessage())));
-        return Json.write(document);
+        return document;
     }
 
     private static Map<String, @Nullable Object> of(SnapshotProgress progress) {

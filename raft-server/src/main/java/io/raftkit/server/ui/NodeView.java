@@ -7,6 +7,7 @@ import io.raftkit.model.Member;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.server.routes.StatusDocument;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,6 +46,7 @@ final class NodeView {
         gauges.followers().forEach(each -> matches.put(each.id().value(), each.matchIndex()));
         view.put("matches", matches);
         view.put("stages", stages(node, registry));
+        view.putAll(StatusDocument.versions(status.configuration(), node.supportedLevels()));
         return view;
     }
 
