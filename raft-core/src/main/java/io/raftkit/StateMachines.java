@@ -54,8 +54,8 @@ import org.slf4j.LoggerFactory;
  * inside {@link #of}: otherwise a node stops at the shared snapshot, or at a command with a name.
  *
  * <p><b>Renaming and reordering are not possible.</b> A node stops at a snapshot whose first state machine is not its
- * own first, or that has an unknown one in place of one without an application version. But it cannot detect these
- * mistakes:
+ * own first, or that has an unknown one in place of one without an application version, unless you call {@link
+ * #restoredByName}. But it cannot detect these mistakes:
  *
  * <ul>
  *   <li>The log records neither names nor their order, and a snapshot does so only once a second state machine is in
@@ -81,6 +81,7 @@ public final class StateMachines implements StateMachine {
 
     private final Address first;
     private final Map<Address, Part> parts;
+    private final boolean isRestoredByName;
 
     /**
      * Whether a second state machine is in use. Until then, snapshots hold only the first, which members that do not
@@ -88,9 +89,10 @@ public final class StateMachines implements StateMachine {
      */
     private boolean isShared;
 
-    private StateMachines(Address first, Map<Address, Part> parts) {
+    private StateMachines(Address first, Map<Address, Part> parts, boolean isRestoredByName) {
         this.first = first;
         this.parts = parts;
+        this.isRestoredByName = isRestoredByName;
     }
 
     /**
@@ -100,7 +102,7 @@ public final class StateMachines implements StateMachine {
      */
     public static StateMachines of(String name, StateMachine machine) {
         Address first = Address.of(name);
-        return new StateMachines(first, Map.of(first, Part.first(first, onHeap(machine))));
+        return new StateMachines(first, Map.of(first, Part.first(first, onHeap(machine))), false);
     }
 
     private static StateMachine onHeap(StateMachine machine) {
@@ -128,7 +130,18 @@ public final class StateMachines implements StateMachine {
         if (more.put(address, Part.further(address, onHeap(machine), since)) != null) {
             throw new IllegalArgumentException("there are two state machines with the name " + name);
         }
-        return new StateMachines(first, more);
+        return new StateMachines(first, more, isRestoredByName);
+    }
+
+    /**
+     * Accepts a shared snapshot with other names or another order, as 0.2.0 did. Each state machine gets the state
+     * under its name, if there is one; states under other names are dropped.
+     *
+     * <p>Another one may become the first only if all requests use names, and no member still has a snapshot from
+     * before a second state machine was in use: such a snapshot has no name, and goes to the first.
+     */
+    public StateMachines restoredByName() {
+        return new StateMachines(first, parts, true);
     }
 
     @Override
@@ -288,10 +301,11 @@ public final class StateMachines implements StateMachine {
         for (int i = 0; i < count; i++) {
             Blocks.skipEmpty(source); // a name begins with its length, which is not 0
             String name = source.readUTF();
-            if (i == 0 && !name.equals(first.name())) {
+            if (i == 0 && !name.equals(first.name()) && !isRestoredByName) {
                 source.transferTo(OutputStream.nullOutputStream()); // a damaged snapshot is reported as such
                 throw new StateMachineException("the first state machine is " + name + " in the snapshot, but "
-                        + first.name() + " on this server: the first must keep its name and stay the first");
+                        + first.name() + " on this server: the first must keep its name and stay the first."
+                        + " If all requests use names, StateMachines.restoredByName() accepts this snapshot");
             }
             Part part = lacking.remove(Address.of(name));
             InputStream state = new Blocks.Input(source);
@@ -307,12 +321,13 @@ public final class StateMachines implements StateMachine {
     }
 
     /** A state machine that claims to be as old as the cluster, but is not in the snapshot, was probably renamed. */
-    private static void drop(String name, Map<Address, Part> lacking) {
+    private void drop(String name, Map<Address, Part> lacking) {
         for (Part part : lacking.values()) {
-            if (part.since() == 0) {
+            if (part.since() == 0 && !isRestoredByName) {
                 throw new StateMachineException("the snapshot has a state machine " + name + ", and this server has "
                         + part.address().name() + " instead: a state machine must keep its name. To replace one, add"
-                        + " the new one with the application version that introduces it");
+                        + " the new one with the application version that introduces it, or drop the old state with"
+                        + " StateMachines.restoredByName()");
             }
         }
         LOG.warn("the snapshot has a state machine {}, which this version does not have: its state is dropped", name);

@@ -186,6 +186,23 @@ class ChangedNamesTest {
     }
 
     @Test
+    void theRefusalOfASnapshotNamesTheSettingThatAcceptsIt() {
+        startAll(() -> named("a", "b", 0));
+        write(machine("n1", "b"), "y");
+        cluster.get(cluster.node("n1").snapshot());
+
+        restart("n1", named("a", "c", 0));
+        assertStopped("n1", "restoredByName()");
+        restart("n1", named("b", "c", 0));
+        assertStopped("n1", "restoredByName()");
+        restart("n1", StateMachines.of("b", new Text()).restoredByName().and("c", new Text()));
+
+        assertThat(cluster.get(machine("n1", "b").read(Bytes.EMPTY, Consistency.LINEARIZABLE))
+                        .result())
+                .isEqualTo(Bytes.utf8("y"));
+    }
+
+    @Test
     void aSnapshotWithAnotherOrderOrOtherNamesIsRefused() {
         startAll(() -> named("a", "b", 0));
         write(machine("n1", "b"), "y");
