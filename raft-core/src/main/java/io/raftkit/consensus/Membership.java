@@ -318,10 +318,13 @@ final class Membership {
         Member applicant = request.applicant();
         Levels inUse = server.configuration().levels();
         if (!request.levels().covers(inUse)) {
+            String ofTransport = request.levels().equals(Levels.NONE)
+                    ? ". A transport that drops levels needs MessageCodec, or a cluster begun with newestFeatures(0)"
+                    : "";
             refuse(
                     request,
                     "it understands " + request.levels() + ", but the cluster uses " + inUse
-                            + ": start it with the version of the members");
+                            + ": start it with the version of the members" + ofTransport);
         } else if (server.configuration().concerns(applicant.id())) {
             takePlaceAgain(applicant);
             introduced(applicant.id(), applicant.incarnation(), 0);

@@ -37,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The first entry also holds the members' addresses, which each server has from its own user. So a proposal counts
  * only if its sender was given the same list. A difference is reported, because only the user can resolve it. Versions
  * that do not send their list write the first entry by their own; a newcomer then adopts it instead of writing one.
+ * Over a transport for 0.1.0, no list arrives and all would wait. So after an election timeout of agreement without
+ * any list, the member with the lowest id writes the entry, and the others adopt it.
  *
  * <p>A late message may contain a proposal that its sender has given up, or the first entry of a cluster whose only
  * copies are lost. Two clusters could start if such a message counted. Each newcomer therefore sends a nonce, which
@@ -59,6 +61,12 @@ final class Newcomer extends Role {
 
     /** The clusters that the others have proposed since this server's own proposal last changed. */
     private final Map<NodeId, ClusterId> proposals = new TreeMap<>();
+
+    /** The members that propose this server's present cluster without a list. */
+    private final Map<NodeId, Agreement> withoutList = new TreeMap<>();
+
+    /** The times of a member's first and latest equal proposal. */
+    private record Agreement(long since, long until) {}
 
     /** How the lists of other members differ from this server's, as last reported. */
     private final Map<NodeId, List<String>> differences = new TreeMap<>();
@@ -240,6 +248,16 @@ final class Newcomer extends Role {
         if (isCurrent(message)) {
             compare(from, message.members());
             proposals.put(from, message.members().equals(members) ? message.proposed() : ClusterId.NONE);
+            if (message.members().isEmpty()
+                    && proposal != null
+                    && proposal.clusterId().equals(message.proposed())) {
+                withoutList.merge(
+                        from,
+                        new Agreement(server.now(), server.now()),
+                        (first, latest) -> new Agreement(first.since(), latest.until()));
+            } else {
+                withoutList.remove(from);
+            }
         }
         return bootstrapIfAllAgree();
     }
@@ -299,6 +317,7 @@ final class Newcomer extends Role {
         } else {
             nonce++;
             proposals.clear();
+            withoutList.clear();
             introduceToAll();
         }
     }
@@ -325,7 +344,15 @@ final class Newcomer extends Role {
                 .map(Endpoint::id)
                 .filter(id -> !id.equals(server.self))
                 .allMatch(id -> own.clusterId().equals(proposals.get(id)));
-        return allAgree ? bootstrap(own) : this;
+        return allAgree || allWaitForThisServer() ? bootstrap(own) : this;
+    }
+
+    /** A server of 0.1.0 would have written its own entry by now, and stopped proposing. */
+    private boolean allWaitForThisServer() {
+        return members.get(0).id().equals(server.self)
+                && withoutList.size() == members.size() - 1
+                && withoutList.values().stream()
+                        .allMatch(each -> each.until() - each.since() >= server.electionTimeout());
     }
 
     /** Starts the first election early: there is no leader that it could disturb. */
