@@ -142,7 +142,7 @@ public final class RaftHostBuilder {
         Endpoint self = new Endpoint(required(id, "id"), required(address, "address"));
         HostSettings settings =
                 new HostSettings(deployment, self, config, limits, random == null ? new SecureRandom() : random);
-        Transport network = required(transport, "transport");
+        Transport network = new CompatibleTransport(required(transport, "transport"));
         HostDirectory files = directory == null ? null : new HostDirectory(directory);
         BiFunction<GroupId, Incarnation, SnapshotStore> stores = snapshotStores(files);
         SharedLog shared = log == null ? required(files, "directory(..) or log").log() : log;

@@ -266,7 +266,7 @@ public final class RaftNodeBuilder {
                 logStore,
                 snapshots == null ? snapshotsInMemory(logStore) : snapshots,
                 snapshotPolicy == null ? defaultSchedule(application, logStore) : SnapshotSchedule.of(snapshotPolicy),
-                required(transport, "transport"),
+                new CompatibleTransport(required(transport, "transport")),
                 loops == null ? new ThreadEventLoops() : loops,
                 Listeners.of(listeners),
                 admission,

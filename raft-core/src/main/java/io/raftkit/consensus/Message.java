@@ -547,7 +547,10 @@ public sealed interface Message
         }
     }
 
-    /** One method for each kind of message, so that a new kind does not compile until every reader handles it. */
+    /**
+     * One method for each kind of message. Kinds that were added after 0.1.0 have a default, and a transport need not
+     * implement them: see {@code Transport.knowsMessage}.
+     */
     interface Visitor<R> {
         R onRequestPreVote(RequestPreVote message);
 
@@ -587,7 +590,7 @@ public sealed interface Message
 
         R onRemoved(Removed message);
 
-        /** Throws by default, for visitors that are older than the message. The node then compares no checksums. */
+        /** Throws by default, for visitors that are older than the message. */
         default R onRequestChecksums(RequestChecksums message) {
             throw new UnsupportedOperationException(getClass().getName() + " must implement onRequestChecksums");
         }
@@ -597,12 +600,12 @@ public sealed interface Message
             throw new UnsupportedOperationException(getClass().getName() + " must implement onChecksumsResponse");
         }
 
-        /** Throws by default, for visitors that are older than the message. Clients then learn no new members. */
+        /** Throws by default, for visitors that are older than the message. */
         default R onClientAddress(ClientAddress message) {
             throw new UnsupportedOperationException(getClass().getName() + " must implement onClientAddress");
         }
 
-        /** Throws by default, for visitors that are older than hosts. Their groups then never fall quiet. */
+        /** Throws by default, for visitors that are older than hosts. */
         default R onHostMessage(HostMessage message) {
             throw new UnsupportedOperationException(getClass().getName() + " must implement onHostMessage");
         }

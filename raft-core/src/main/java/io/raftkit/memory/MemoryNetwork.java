@@ -1,5 +1,6 @@
 package io.raftkit.memory;
 
+import io.raftkit.consensus.Message;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
@@ -144,6 +145,11 @@ public final class MemoryNetwork {
             if (listening.get(id) == this) {
                 MemoryNetwork.this.send(this, to, envelope);
             }
+        }
+
+        @Override
+        public boolean knowsMessage(Message message) {
+            return true;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.raftkit.spi;
 
+import io.raftkit.consensus.Message;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -67,6 +68,18 @@ public interface Transport extends AutoCloseable {
 
     /** Sends a message, best effort. Never blocks: if the queue for this server is full, the message is dropped. */
     void send(NodeId to, Envelope envelope);
+
+    /**
+     * Whether {@link #send} can take this message as it is; false by default. The node asks only about additions since
+     * 0.1.0. It packs an unknown one into a {@link Message.ProposalResponse}, which receivers from 0.4.0 on unpack, so
+     * all features work either way. From any thread.
+     *
+     * <p>A transport that encodes with {@code MessageCodec} may always return true, and a wrapper that ignores the
+     * kinds of messages may forward the call. Any other must return false for the messages of future releases.
+     */
+    default boolean knowsMessage(Message message) {
+        return false;
+    }
 
     /**
      * The longest command, result or piece of a snapshot that one message can carry, in bytes; unlimited by default.

@@ -1,6 +1,7 @@
 package io.raftkit.host.wire;
 
 import io.raftkit.consensus.HostMessage;
+import io.raftkit.consensus.Message;
 import io.raftkit.host.loops.Timers;
 import io.raftkit.host.wire.AddressBook.Names;
 import io.raftkit.model.ClockReading;
@@ -116,6 +117,11 @@ final class GroupTransport implements Transport {
             boolean isRight = own.equals(envelope.cluster()) || own.equals(ClusterId.NONE);
             transport.send(to, isRight ? envelope : new Envelope(envelope.group(), own, envelope.message()));
         }
+    }
+
+    @Override
+    public boolean knowsMessage(Message message) {
+        return transport.knowsMessage(message);
     }
 
     @Override

@@ -79,6 +79,11 @@ final class ViewBesideNeighbour implements Transport {
     }
 
     @Override
+    public boolean knowsMessage(Message message) {
+        return true;
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return view.maxPayloadBytes();
     }

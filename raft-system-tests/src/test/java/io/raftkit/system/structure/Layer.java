@@ -28,10 +28,10 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer HOST = layer("host..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
-    static final Layer API =
-            layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY);
-    static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API, LIBRARIES);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
+    static final Layer API =
+            layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
+    static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API, LIBRARIES);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
     static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, MACHINES, SESSION, API, CODEC, NETTY);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, STORE, TYPED, LIBRARIES);

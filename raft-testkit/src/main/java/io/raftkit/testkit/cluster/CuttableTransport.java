@@ -1,5 +1,6 @@
 package io.raftkit.testkit.cluster;
 
+import io.raftkit.consensus.Message;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -54,6 +55,11 @@ final class CuttableTransport implements Transport {
         if (reaches(to)) {
             transport.send(to, envelope);
         }
+    }
+
+    @Override
+    public boolean knowsMessage(Message message) {
+        return transport.knowsMessage(message);
     }
 
     @Override

@@ -1,0 +1,238 @@
+package io.raftkit;
+
+import io.raftkit.codec.MalformedMessageException;
+import io.raftkit.codec.MessageCodec;
+import io.raftkit.consensus.HostMessage;
+import io.raftkit.consensus.Message;
+import io.raftkit.consensus.Message.Outcome;
+import io.raftkit.consensus.Message.ProposalResponse;
+import io.raftkit.consensus.QuietMessage;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RequestId;
+import io.raftkit.spi.Envelope;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.Transport;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps messages from a transport that may be older than they are. Unless the transport {@linkplain
+ * Transport#knowsMessage knows} a message that 0.1.0 did not have, the message is encoded and packed into a {@link
+ * ProposalResponse}, and the receiver unpacks it.
+ *
+ * <p>A receiver before 0.4.0 finds no request for that response, and drops it. The lists below never grow, so a new
+ * kind of message or outcome is packed without a change here.
+ */
+final class CompatibleTransport implements Transport {
+    private static final Logger LOG = LoggerFactory.getLogger(CompatibleTransport.class);
+
+    /** The request number of a packed message. Random, and part of the wire format. */
+    private static final long PACKED = 0x5c3e_91d7_a40b_62f8L;
+
+    /** The kinds of 0.1.0, apart from {@link ProposalResponse}. */
+    private static final Set<Class<?>> FIRST_KINDS = Set.of(
+            Message.RequestPreVote.class,
+            Message.PreVoteResponse.class,
+            Message.RequestVote.class,
+            Message.VoteResponse.class,
+            Message.AppendEntries.class,
+            Message.AppendEntriesResponse.class,
+            Message.InstallSnapshot.class,
+            Message.InstallSnapshotResponse.class,
+            Message.FetchSnapshot.class,
+            Message.SnapshotPiece.class,
+            Message.TimeoutNow.class,
+            Message.ForwardProposals.class,
+            Message.ReadIndex.class,
+            Message.ReadIndexResponse.class,
+            Message.Introduce.class,
+            Message.IntroduceResponse.class,
+            Message.Join.class,
+            Message.Removed.class);
+
+    /**
+     * The outcomes of 0.1.0, and those that occur only if the transport has the additions of 0.2.0: a limit on
+     * payloads, requests of sessions, and requests of administrators.
+     */
+    private static final Set<Outcome> PLAIN_OUTCOMES = EnumSet.of(
+            Outcome.APPLIED,
+            Outcome.NOT_LEADER,
+            Outcome.OVERLOADED,
+            Outcome.DISK_FULL,
+            Outcome.LOST,
+            Outcome.UNKNOWN,
+            Outcome.RESULT_TOO_LONG,
+            Outcome.UNSUPPORTED,
+            Outcome.CONFLICT,
+            Outcome.INVALID,
+            Outcome.UNREACHABLE);
+
+    /** The kinds that hosts of 0.3.0 need of each other, to keep groups quiet and to move them. */
+    private static final Set<Class<?>> FIRST_KINDS_OF_HOSTS = Set.of(
+            HostMessage.IsHost.class,
+            HostMessage.Beat.class,
+            HostMessage.ClientPort.class,
+            HostMessage.Leading.class,
+            HostMessage.MoveRequest.class,
+            HostMessage.MoveResponse.class,
+            HostMessage.GroupGone.class,
+            QuietMessage.Mark.class,
+            QuietMessage.Acknowledgement.class,
+            QuietMessage.Wake.class);
+
+    private final Transport transport;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    /** Whether the transport has delivered a host's message unpacked. The sender may be unable to unpack any. */
+    private volatile boolean knowsHosts;
+
+    CompatibleTransport(Transport transport) {
+        this.transport = transport;
+    }
+
+    @Override
+    public void send(NodeId to, Envelope envelope) {
+        transport.send(to, isKnown(envelope.message()) ? envelope : pack(to, envelope));
+    }
+
+    private boolean isKnown(Message message) {
+        boolean isKnownToAll = message instanceof ProposalResponse response
+                ? PLAIN_OUTCOMES.contains(response.outcome())
+                : FIRST_KINDS.contains(message.getClass());
+        return isKnownToAll
+                || transport.knowsMessage(message)
+                || (knowsHosts && FIRST_KINDS_OF_HOSTS.contains(message.getClass()));
+    }
+
+    /** The request's origin is the receiver, because a node passes the response to any other origin on. */
+    private static Envelope pack(NodeId to, Envelope envelope) {
+        Bytes content = MessageCodec.encode(envelope).toBytes();
+        Message packed = new ProposalResponse(new RequestId(to, PACKED), Outcome.UNKNOWN, 0, content, null);
+        return new Envelope(envelope.group(), envelope.cluster(), packed);
+    }
+
+    /** Empty if the content is damaged, or a message of a later version. */
+    private Optional<Message> unpack(NodeId from, Bytes content) {
+        try {
+            return MessageCodec.decode(content, unknownBytes -> {}).map(Envelope::message);
+        } catch (MalformedMessageException e) {
+            if (!hasWarned.getAndSet(true)) {
+                LOG.warn(
+                        "Dropped a damaged message from {}: check {} with TransportContract",
+                        from,
+                        transport.getClass().getName(),
+                        e);
+            }
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public boolean knowsMessage(Message message) {
+        return true;
+    }
+
+    @Override
+    public Optional<EventLoop> openLoop(String name) {
+        return transport.openLoop(name);
+    }
+
+    @Override
+    public void start(Local local, Receiver receiver) {
+        transport.start(local, new Unpacking(receiver));
+    }
+
+    @Override
+    public void reconfigure(ClusterId cluster, List<Endpoint> members, List<Endpoint> others) {
+        transport.reconfigure(cluster, members, others);
+    }
+
+    @Override
+    public void hint(List<Endpoint> servers) {
+        transport.hint(servers);
+    }
+
+    @Override
+    public boolean isReachable(String address) {
+        return transport.isReachable(address);
+    }
+
+    @Override
+    public int maxPayloadBytes() {
+        return transport.maxPayloadBytes();
+    }
+
+    @Override
+    public Optional<Link> link(NodeId peer) {
+        return transport.link(peer);
+    }
+
+    @Override
+    public Optional<Instant> certificateExpiry() {
+        return transport.certificateExpiry();
+    }
+
+    @Override
+    public void close() {
+        transport.close();
+    }
+
+    private final class Unpacking implements Receiver {
+        private final Receiver receiver;
+
+        Unpacking(Receiver receiver) {
+            this.receiver = receiver;
+        }
+
+        @Override
+        public void receive(NodeId from, Envelope envelope) {
+            if (envelope.message() instanceof ProposalResponse response
+                    && response.request().number() == PACKED) {
+                // The transport has seen only the outer group and cluster, so those count.
+                unpack(from, response.result())
+                        .map(message -> new Envelope(envelope.group(), envelope.cluster(), message))
+                        .ifPresent(unpacked -> receiver.receive(from, unpacked));
+                return;
+            }
+            if (!knowsHosts && envelope.message() instanceof HostMessage) {
+                knowsHosts = true;
+            }
+            receiver.receive(from, envelope);
+        }
+
+        @Override
+        public void disconnected(NodeId peer) {
+            receiver.disconnected(peer);
+        }
+
+        @Override
+        public void congested(NodeId peer) {
+            receiver.congested(peer);
+        }
+
+        @Override
+        public void congested(NodeId peer, GroupId group) {
+            receiver.congested(peer, group);
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            receiver.failed(cause);
+        }
+
+        @Override
+        public long unprocessedBytes() {
+            return receiver.unprocessedBytes();
+        }
+    }
+}
