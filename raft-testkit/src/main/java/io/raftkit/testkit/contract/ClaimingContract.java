@@ -11,6 +11,7 @@ import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,12 +35,43 @@ abstract class ClaimingContract extends RunnerCheck {
     /** The store that the test uses, claimed by {@link #SELF}. */
     SnapshotStore opened;
 
+    /** Why the first store of a test has refused its claim, which shows that {@link #open} claims; else null. */
+    private @Nullable Exception refusedFirstClaim;
+
     abstract SnapshotStore open() throws IOException;
 
-    /** Claims a store for {@link #SELF}, and closes it if that fails, as a node does. */
-    static SnapshotStore claimed(SnapshotStore store) throws IOException {
+    abstract boolean refusesOtherNodes();
+
+    /** Whether the store has a {@code claim} of its own. Stores for 0.1.0 have none. */
+    final boolean implementsClaim() {
         try {
+            return opened.getClass()
+                            .getMethod("claim", GroupId.class, NodeId.class)
+                            .getDeclaringClass()
+                    != SnapshotStore.class;
+        } catch (NoSuchMethodException e) {
+            throw new LinkageError("raft-core is older than raft-testkit", e);
+        }
+    }
+
+    /** Claims a store for {@link #SELF}, unless {@link #open} has claimed it. */
+    final void claimUnlessClaimed(SnapshotStore store) throws IOException {
+        if (refusedFirstClaim == null) {
             store.claim(GroupId.DEFAULT, SELF);
+        }
+    }
+
+    final void assumeClaimsCanBeTested() {
+        assumeTrue(
+                refusedFirstClaim == null,
+                "claim() is not tested, because open() seems to call it: " + refusedFirstClaim);
+        assumeTrue(refusesOtherNodes(), "the store does not keep a second node out: implement claim() for that");
+    }
+
+    /** Claims a store for {@link #SELF}, and closes it if that fails, as a node does. */
+    final SnapshotStore claimed(SnapshotStore store) throws IOException {
+        try {
+            claimUnlessClaimed(store);
             return store;
         } catch (IOException | RuntimeException e) {
             store.close();
@@ -47,13 +79,25 @@ abstract class ClaimingContract extends RunnerCheck {
         }
     }
 
+    /** The contract of 0.2.0 made no claim, so a test may make it in {@link #open}. */
     @BeforeEach
-    final void begin() throws IOException {
+    final void openFirstStore() throws IOException {
+        refusedFirstClaim = null;
         opened = open();
         try {
             opened.claim(GroupId.DEFAULT, SELF);
         } catch (IOException | RuntimeException e) {
-            throw CLAIMS.violated("claim() fails (the contract calls it, so open() must not)", e);
+            refusedFirstClaim = e;
+            reopen();
+        }
+    }
+
+    final void begin() throws IOException {
+        opened = open();
+        try {
+            claimUnlessClaimed(opened);
+        } catch (IOException | RuntimeException e) {
+            throw CLAIMS.violated("claim() fails", e);
         }
     }
 
@@ -161,6 +205,7 @@ abstract class ClaimingContract extends RunnerCheck {
     /** Two nodes cannot come upon the same heap object by a wrong setting, as they can upon a directory or a table. */
     @SuppressWarnings("ReferenceEquality") // the same object is meant
     private void assumeAPlaceOutsideTheStore() throws IOException {
+        assumeClaimsCanBeTested();
         assumeTrue(opened.isDurable(), "the snapshots are in memory");
         SnapshotStore first = opened;
         reopen();
@@ -193,7 +238,8 @@ abstract class ClaimingContract extends RunnerCheck {
             guarantee.check(
                     other.latest().isEmpty(),
                     who + " has claimed the store of n1, and finds its snapshot " + other.latest()
-                            + ". A store in memory says so by isDurable()");
+                            + ". A store in memory says so by isDurable(). If nodes are kept apart in another way,"
+                            + " override refusesOtherNodes() of the contract");
             for (int index = 20; index <= 40; index += 10) {
                 ExpectedSnapshot.take(other, index, 10);
             }

@@ -98,6 +98,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
 
     @Test
     void aDirectoryIsClaimedByOneStoreAtATime() {
+        assumeClaimsCanBeTested();
         for (int attempt = 1; attempt <= 2; attempt++) { // closing the refused store must not release the lock
             Optional<SnapshotStore> second = claimedBy(LOCKED, GroupId.DEFAULT, SELF);
             second.ifPresent(SnapshotStore::close);
@@ -308,9 +309,9 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
     }
 
     /** Claims a damaged store, which may refuse: the damage may be in the name of its owner. */
-    private static boolean isRefused(SnapshotStore store) {
+    private boolean isRefused(SnapshotStore store) {
         try {
-            store.claim(GroupId.DEFAULT, SELF);
+            claimUnlessClaimed(store);
             return false;
         } catch (IOException | StorageException refused) {
             return true;

@@ -23,9 +23,10 @@ import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.model.Suffrage;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** Messages of every type. All their fields differ from each other and from the default values. */
 final class SampleMessages {
@@ -47,9 +48,45 @@ final class SampleMessages {
     private SampleMessages() {}
 
     static List<Message> all() {
-        return Stream.of(elections(), replication(), snapshots(), clients(), members())
-                .flatMap(List::stream)
-                .toList();
+        return join(
+                List.of(ofFirstRelease(), addedWithLevels(), addedLater(), responses(EnumSet.allOf(Outcome.class))));
+    }
+
+    /** The kinds, fields and values of 0.1.0, which every transport carries. This list never grows. */
+    static List<Message> ofFirstRelease() {
+        return join(List.of(
+                elections(),
+                replication(),
+                snapshots(),
+                clientsAndMembers(),
+                responses(EnumSet.range(Outcome.APPLIED, Outcome.UNKNOWN))));
+    }
+
+    /** The additions of 0.2.0, which a transport must carry if it carries levels. This list never grows. */
+    static List<Message> addedWithLevels() {
+        List<Message> withFields = List.of(
+                new Message.AppendEntries(53, 55, new LogId(1, 9), entries(EntryType.SESSION), 8),
+                new Message.AppendEntriesResponse(
+                        61, 62, true, PLACE, 63, LIFE, "host:1", new Levels(1, 2), true, true, 64),
+                new Message.ForwardProposals(List.of(new Proposal(SECOND, Bytes.utf8("request"), true))),
+                new Message.ForwardProposals(
+                        List.of(),
+                        List.of(
+                                new Message.Change(FIRST, CONFIGURATION, 72, null),
+                                new Message.Change(SECOND, null, 0, NODE))),
+                new Message.Introduce(LIFE, CLUSTER, 82, 83),
+                new Message.IntroduceResponse(CONFIGURATION, 80, 84),
+                new Message.Join(MEMBER, new Levels(1, 2), Bytes.utf8("proof"), "refusal", true));
+        return join(List.of(withFields, responses(EnumSet.range(Outcome.TOO_LONG, Outcome.UNREACHABLE))));
+    }
+
+    /** A response that has no other addition than these levels. */
+    static Message announcing(Levels levels) {
+        return new Message.AppendEntriesResponse(1, 2, true, PLACE, 3, LIFE, "", levels, false, false, 0);
+    }
+
+    private static List<Message> join(List<List<Message>> lists) {
+        return lists.stream().flatMap(List::stream).distinct().toList();
     }
 
     private static List<Message> elections() {
@@ -66,17 +103,20 @@ final class SampleMessages {
     private static List<Message> replication() {
         return List.of(
                 new Message.AppendEntries(50, 51, PLACE, List.of(), 52),
-                new Message.AppendEntries(53, 54, new LogId(1, 9), entries(), 8),
+                new Message.AppendEntries(
+                        53,
+                        54,
+                        new LogId(1, 9),
+                        entries(EntryType.NO_OP, EntryType.COMMAND, EntryType.CONFIGURATION),
+                        8),
                 new Message.AppendEntriesResponse(55, 56, true, PLACE, 57, LIFE),
-                new Message.AppendEntriesResponse(58, 59, false, LogId.ZERO, 60, LIFE),
-                new Message.AppendEntriesResponse(
-                        61, 62, true, PLACE, 63, LIFE, "host:1", new Levels(1, 2), true, true, 64));
+                new Message.AppendEntriesResponse(58, 59, false, LogId.ZERO, 60, LIFE));
     }
 
-    private static List<LogEntry> entries() {
+    private static List<LogEntry> entries(EntryType... types) {
         List<LogEntry> entries = new ArrayList<>();
         long index = 10;
-        for (EntryType type : EntryType.values()) {
+        for (EntryType type : types) {
             Bytes payload = switch (type) {
                 case NO_OP -> Bytes.EMPTY;
                 case COMMAND -> Bytes.utf8("any command");
@@ -100,32 +140,33 @@ final class SampleMessages {
                 new Message.InstallSnapshotResponse(64, PLACE, 65, false, LIFE));
     }
 
-    private static List<Message> clients() {
-        List<Message> messages = new ArrayList<>(List.of(
-                new Message.ForwardProposals(List.of(
-                        new Proposal(FIRST, Bytes.EMPTY), new Proposal(SECOND, Bytes.utf8("x".repeat(300)), true, 2))),
+    private static List<Message> clientsAndMembers() {
+        return List.of(
                 new Message.ForwardProposals(
-                        List.of(),
-                        List.of(
-                                new Message.Change(FIRST, CONFIGURATION, 72, null),
-                                new Message.Change(SECOND, null, 0, NODE))),
+                        List.of(new Proposal(FIRST, Bytes.EMPTY), new Proposal(SECOND, Bytes.utf8("x".repeat(300))))),
                 new Message.ReadIndex(List.of(FIRST, SECOND), true),
                 new Message.ReadIndex(List.of(SECOND), false),
                 new Message.ReadIndexResponse(List.of(SECOND, FIRST), 70),
-                new Message.ReadIndexResponse(List.of(FIRST), Message.ReadIndexResponse.REFUSED)));
-        for (Outcome outcome : Outcome.values()) {
+                new Message.ReadIndexResponse(List.of(FIRST), Message.ReadIndexResponse.REFUSED),
+                new Message.Introduce(LIFE, CLUSTER),
+                new Message.IntroduceResponse(CONFIGURATION, 80),
+                new Message.Join(MEMBER),
+                new Message.Removed(81));
+    }
+
+    private static List<Message> responses(Set<Outcome> outcomes) {
+        List<Message> messages = new ArrayList<>();
+        for (Outcome outcome : outcomes) {
             messages.add(new Message.ProposalResponse(FIRST, outcome, 71, Bytes.utf8("result"), NODE));
             messages.add(new Message.ProposalResponse(SECOND, outcome, 0, Bytes.EMPTY, null));
         }
         return messages;
     }
 
-    private static List<Message> members() {
+    private static List<Message> addedLater() {
         return List.of(
-                new Message.Introduce(LIFE, CLUSTER, 82, 83),
-                new Message.IntroduceResponse(CONFIGURATION, 80, 84),
-                new Message.Join(MEMBER, new Levels(1, 2), Bytes.utf8("proof"), "refusal", true),
-                new Message.Removed(81),
+                new Message.AppendEntries(53, 56, new LogId(1, 9), entries(EntryType.values()), 8),
+                new Message.ForwardProposals(List.of(new Proposal(SECOND, Bytes.utf8("checked"), true, 2))),
                 new Message.RequestChecksums(257, 600, null),
                 new Message.RequestChecksums(1, 0, DIFFERENCE),
                 new Message.ChecksumsResponse(257, 512, Bytes.utf8("checksum"), 3, null),

@@ -31,7 +31,7 @@ abstract class SnapshotPowerFailure {
 
     /** Opens and claims the store, before or after the power failure. */
     final SnapshotStore open() throws IOException {
-        return ClaimingContract.claimed(contract.open(directory));
+        return contract.claimed(contract.open(directory));
     }
 
     /**

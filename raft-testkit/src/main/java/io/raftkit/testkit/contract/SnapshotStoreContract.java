@@ -55,6 +55,15 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
     @Override
     protected abstract SnapshotStore open() throws IOException;
 
+    /**
+     * Whether {@link SnapshotStore#claim} keeps other nodes out; otherwise those tests are skipped. Unless overridden,
+     * true if the store implements that method.
+     */
+    @Override
+    protected boolean refusesOtherNodes() {
+        return implementsClaim();
+    }
+
     /** The number of snapshots that the store keeps, at least 1; 2 unless overridden. */
     protected int kept() {
         return 2;

@@ -9,6 +9,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
@@ -140,13 +141,35 @@ public abstract class TransportContract extends RunnerCheck {
         TransportPeer one = started("n1");
         TransportPeer two = started("n2");
         TransportPeer.formCluster(one, two);
+        List<Message> required = new ArrayList<>(SampleMessages.ofFirstRelease());
+        if (carriesLevels(one, two)) {
+            required.addAll(SampleMessages.addedWithLevels());
+        }
         for (Message message : SampleMessages.all()) {
-            if (message instanceof HostMessage && !carriesMessagesOfHosts()) {
+            boolean isKnown = required.contains(message) || one.transport().knowsMessage(message);
+            if (!isKnown || (message instanceof HostMessage && !carriesMessagesOfHosts())) {
                 continue;
             }
             exchange.awaitDelivery(CONNECTS, one, two, MessageExchange.envelope(message));
             exchange.awaitDelivery(CONNECTS, two, one, MessageExchange.envelope(message));
         }
+    }
+
+    /** An encoding for 0.1.0 leaves the levels out, so its cluster begins no feature that needs later fields. */
+    private boolean carriesLevels(TransportPeer from, TransportPeer to) {
+        var whole = new DeliveryChecks.Delivery(
+                from.id(), to.id(), MessageExchange.envelope(SampleMessages.announcing(new Levels(1, 2))));
+        var without = new DeliveryChecks.Delivery(
+                from.id(), to.id(), MessageExchange.envelope(SampleMessages.announcing(Levels.NONE)));
+        exchange.await(
+                CONNECTS,
+                whole.toString(),
+                () -> deliveries.hasArrived(whole) || deliveries.hasArrived(without),
+                () -> {
+                    deliveries.sending(without);
+                    from.send(to.id(), whole.envelope());
+                });
+        return deliveries.hasArrived(whole);
     }
 
     @Test
