@@ -1,5 +1,6 @@
 package io.raftkit;
 
+import io.raftkit.codec.packing.CompatibleTransport;
 import io.raftkit.host.HostDirectory;
 import io.raftkit.host.HostPorts;
 import io.raftkit.host.HostSettings;

@@ -1,5 +1,6 @@
 package io.raftkit;
 
+import io.raftkit.codec.packing.CompatibleTransport;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Endpoint;

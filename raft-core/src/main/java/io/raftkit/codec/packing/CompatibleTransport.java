@@ -1,4 +1,4 @@
-package io.raftkit;
+package io.raftkit.codec.packing;
 
 import io.raftkit.codec.MalformedMessageException;
 import io.raftkit.codec.MessageCodec;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>A receiver before 0.4.0 finds no request for that response, and drops it. The lists below never grow, so a new
  * kind of message or outcome is packed without a change here.
  */
-final class CompatibleTransport implements Transport {
+public final class CompatibleTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(CompatibleTransport.class);
 
     /** The request number of a packed message. Random, and part of the wire format. */
@@ -96,7 +96,7 @@ final class CompatibleTransport implements Transport {
     /** Whether the transport has delivered a host's message unpacked. The sender may be unable to unpack any. */
     private volatile boolean knowsHosts;
 
-    CompatibleTransport(Transport transport) {
+    public CompatibleTransport(Transport transport) {
         this.transport = transport;
     }
 

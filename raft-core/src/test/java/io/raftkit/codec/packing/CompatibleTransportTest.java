@@ -1,4 +1,4 @@
-package io.raftkit;
+package io.raftkit.codec.packing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
