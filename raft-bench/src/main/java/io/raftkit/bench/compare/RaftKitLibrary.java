@@ -20,6 +20,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftKitVersion;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
 import io.raftkit.transport.netty.NettyOptions;
@@ -74,9 +75,8 @@ public class RaftKitLibrary implements RaftLibrary {
 
     @Override
     public Settings settings() {
-        String version = RaftNode.class.getPackage().getImplementationVersion();
         return new Settings(
-                "RaftKit " + (version == null ? "(development build)" : version),
+                "RaftKit " + RaftKitVersion.current(),
                 "MapDbLogStore: direct write (bypasses the page cache) and fdatasync for each batch of entries",
                 "NettyTransport over TCP, " + (Epoll.isAvailable() ? "epoll" : "NIO"),
                 "CRC32C of every entry, computed by the leader, verified by followers, stored on disk",

@@ -10,7 +10,6 @@ import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.SnapshotProgress;
 import io.raftkit.server.setup.ClusterNode;
-import io.raftkit.server.setup.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,16 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** The status of a node as JSON. */
 public final class StatusDocument {
     private StatusDocument() {}
-
-    /** The status without versions; {@code obstacle} says why the node does not take part, or refuses writes. */
-    public static byte[] of(
-            NodeStatus status,
-            NodeHealth health,
-            Optional<Throwable> failure,
-            List<SnapshotProgress> snapshots,
-            Optional<String> obstacle) {
-        return Json.write(fields(status, health, failure, snapshots, obstacle));
-    }
 
     /** The version of RaftKit, the cluster's id (null before it has begun), and the levels in force and supported. */
     public static Map<String, @Nullable Object> versions(Configuration configuration, Levels supported) {
@@ -45,6 +34,7 @@ public final class StatusDocument {
         return document;
     }
 
+    /** The status without versions; {@code obstacle} says why the node does not take part, or refuses writes. */
     static Map<String, @Nullable Object> fields(
             NodeStatus status,
             NodeHealth health,

@@ -13,8 +13,10 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.SnapshotProgress;
+import io.raftkit.server.setup.Json;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -37,13 +39,12 @@ class StatusDocumentTest {
 
     @Test
     void aNodeThatRefusesWritesSaysWhy() {
-        assertThat(Bytes.wrap(StatusDocument.of(
-                                status(ServerRole.LEADER, NodeId.of("1")),
-                                new NodeHealth(true, true, Duration.ZERO, "full", NodeHealth.Cause.LOG_DISK_FULL),
-                                Optional.empty(),
-                                List.of(),
-                                Optional.of("the disk is full")))
-                        .toUtf8())
+        assertThat(text(StatusDocument.fields(
+                        status(ServerRole.LEADER, NodeId.of("1")),
+                        new NodeHealth(true, true, Duration.ZERO, "full", NodeHealth.Cause.LOG_DISK_FULL),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.of("the disk is full"))))
                 .endsWith("\"note\":\"the disk is full\",\"cause\":\"log_disk_full\",\"reason\":\"full\"}");
     }
 
@@ -54,13 +55,12 @@ class StatusDocumentTest {
         SnapshotProgress taking =
                 new SnapshotProgress(SnapshotProgress.Activity.TAKING, null, new LogId(3, 4), 1000, 0, 0);
         NodeStatus status = status(ServerRole.LEADER, NodeId.of("1"));
-        assertThat(Bytes.wrap(StatusDocument.of(
-                                status,
-                                new NodeHealth(true, true, Duration.ZERO, ""),
-                                Optional.empty(),
-                                List.of(sending, taking),
-                                Optional.empty()))
-                        .toUtf8())
+        assertThat(text(StatusDocument.fields(
+                        status,
+                        new NodeHealth(true, true, Duration.ZERO, ""),
+                        Optional.empty(),
+                        List.of(sending, taking),
+                        Optional.empty())))
                 .endsWith("\"snapshots\":[{\"activity\":\"sending\",\"peer\":2,\"index\":4,\"doneBytes\":1000,"
                         + "\"totalBytes\":5000,\"bytesPerSecond\":200,\"remainingSeconds\":20},"
                         + "{\"activity\":\"taking\",\"index\":4,\"doneBytes\":1000,\"bytesPerSecond\":0}]}");
@@ -92,8 +92,11 @@ class StatusDocumentTest {
     }
 
     private static String json(NodeStatus status, Optional<Throwable> failure) {
-        return Bytes.wrap(StatusDocument.of(
-                        status, new NodeHealth(true, true, Duration.ZERO, ""), failure, List.of(), Optional.empty()))
-                .toUtf8();
+        return text(StatusDocument.fields(
+                status, new NodeHealth(true, true, Duration.ZERO, ""), failure, List.of(), Optional.empty()));
+    }
+
+    private static String text(Map<String, @Nullable Object> fields) {
+        return Bytes.wrap(Json.write(fields)).toUtf8();
     }
 }
