@@ -5,7 +5,7 @@ package io.raftkit.spi;
  *
  * @deprecated use {@link DeferredCallbacks}
  */
-@Deprecated(since = "0.1.0")
+@Deprecated(since = "0.2.0")
 public final class News {
     private final DeferredCallbacks callbacks = new DeferredCallbacks();
 

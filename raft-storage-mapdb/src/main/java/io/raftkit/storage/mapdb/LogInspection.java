@@ -108,7 +108,7 @@ public final class LogInspection {
      *
      * @deprecated use {@link #forEachBatch}
      */
-    @Deprecated(since = "0.1.0")
+    @Deprecated(since = "0.3.0")
     public static LogReport of(Path directory, Consumer<StoredGroup> visitor) {
         return forEachBatch(
                 directory,

@@ -74,7 +74,7 @@ public record LogReport(
          *
          * @deprecated use {@link #batches}
          */
-        @Deprecated(since = "0.1.0")
+        @Deprecated(since = "0.3.0")
         @Override
         public long groups() {
             return groups;

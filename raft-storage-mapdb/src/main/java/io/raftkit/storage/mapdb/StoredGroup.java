@@ -18,7 +18,7 @@ import java.util.List;
  * @param entries then appended after {@code after}
  * @deprecated use {@link StoredBatch}
  */
-@Deprecated(since = "0.1.0")
+@Deprecated(since = "0.3.0")
 public record StoredGroup(
         Path file,
         long offset,

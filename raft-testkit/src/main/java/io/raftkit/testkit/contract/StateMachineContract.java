@@ -99,7 +99,7 @@ public abstract class StateMachineContract extends RunnerCheck {
      *
      * @deprecated override {@link #callTimeout}
      */
-    @Deprecated(since = "0.1.0")
+    @Deprecated(since = "0.2.0")
     @SuppressWarnings("InlineMeSuggester") // users override it
     protected Duration patience() {
         return Duration.ofSeconds(10);

@@ -114,7 +114,7 @@ public abstract class TransportContract extends RunnerCheck {
      *
      * @deprecated override {@link #callTimeout}
      */
-    @Deprecated(since = "0.1.0")
+    @Deprecated(since = "0.2.0")
     @SuppressWarnings("InlineMeSuggester") // users override it
     protected Duration patience() {
         return MessageExchange.TIMEOUT;
