@@ -119,7 +119,7 @@ public final class Candidacy implements AutoCloseable {
     /**
      * Stops campaigning, without waiting for the task. The task sees that as a loss: {@code isSurelyMine()} becomes
      * false, {@code lost()} completes, and its thread is interrupted. The leadership is released when the task has
-     * ended.
+     * ended. {@link Held#isStoppedCleanly} tells this from a real loss.
      */
     @Override
     public synchronized void close() {

@@ -18,6 +18,7 @@ import io.raftkit.typed.Codec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -343,8 +344,14 @@ public final class Coordination implements AutoCloseable {
 
     /** Proposes a command after all earlier ones of this process. */
     <T> CompletableFuture<T> propose(Bytes command, Function<Bytes, T> decoder) {
-        PendingChange<T> answer = new PendingChange<>(this::isOwnThread, command, decoder);
-        connections.submit(new Connections.Request(answer, command.length(), false, answer::send));
+        return propose(command, result -> Optional.empty(), decoder);
+    }
+
+    /** Proposes a command, and then the one that {@code next} returns for its result, until there is none. */
+    <T> CompletableFuture<T> propose(Bytes command, Function<Bytes, Optional<Bytes>> next, Function<Bytes, T> decoder) {
+        PendingChange<T> answer = new PendingChange<>(this::isOwnThread, next, decoder);
+        connections.submit(
+                new Connections.Request(answer, command.length(), false, open -> answer.send(open, command)));
         return answer;
     }
 
@@ -408,13 +415,13 @@ public final class Coordination implements AutoCloseable {
 
     /**
      * The first step of {@link #close}, for an application that must stop its leader tasks before the resources that
-     * they use. Locks and all other requests go on working.
-     *
-     * @throws IllegalStateException in a callback or listener, where it cannot wait
+     * they use. Locks and all other requests go on working. In a callback or listener, it does not wait for the tasks.
      */
     public void closeCandidacies() {
-        requireMayWait("Coordination.closeCandidacies()");
         candidacies.forEach(Candidacy::close);
+        if (isOwnThread()) {
+            return;
+        }
         boolean isInterrupted = Thread.interrupted(); // deferred: leader tasks may still run
         Candidacy.awaitAll(candidacies, sessionTimeout);
         if (isInterrupted) {
@@ -427,12 +434,15 @@ public final class Coordination implements AutoCloseable {
      * of all locks by {@link Held#lost}, releases the locks, and ends the listeners. Call it before you close the node:
      * otherwise, others wait for the session timeout.
      *
-     * @throws IllegalStateException in a callback or listener, where it cannot wait; nothing is closed then
+     * <p>A callback or listener cannot wait. There, this method returns at once, and another thread completes it.
      */
     @Override
     public void close() {
-        requireMayWait("Coordination.close()");
         closeCandidacies();
+        if (isOwnThread()) {
+            closeWithoutWaiting();
+            return;
+        }
         boolean isInterrupted = Thread.interrupted(); // deferred: the locks are still to be released
         try {
             closeAsync().get(RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -447,6 +457,16 @@ public final class Coordination implements AutoCloseable {
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private void closeWithoutWaiting() {
+        subscriptions.forEach(EventSubscription::close);
+        if (candidacies.isEmpty()) { // no task needs the session any more, so later requests fail from now on
+            var unused = closeAsync();
+        }
+        Thread closing = new Thread(this::close, "raftkit-close-coordination");
+        closing.setDaemon(false);
+        closing.start();
     }
 
     /** Releases all that this process holds, and ends the session and the listeners. */

@@ -1,5 +1,7 @@
 package io.raftkit.coordination;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,6 +17,9 @@ import org.slf4j.LoggerFactory;
 public final class Held implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Held.class);
 
+    /** A future stays in memory until it completes, so a holder that polls {@link #lost} must not get ever more. */
+    private static final int MAX_OWN_FUTURES = 1_000;
+
     private final Connection connection;
     private final String name;
     private final long request;
@@ -25,9 +30,9 @@ public final class Held implements AutoCloseable {
     private boolean isOver;
     private boolean isLost;
     private boolean isReleased;
-
-    /** Null until {@link #lost} is called. */
-    private @Nullable Loss loss;
+    private boolean isStoppedCleanly;
+    private final List<Loss> losses = new ArrayList<>();
+    private @Nullable Loss shared;
 
     Held(Connection connection, String name, long request, long token) {
         this.connection = connection;
@@ -61,19 +66,38 @@ public final class Held implements AutoCloseable {
     /**
      * Completes when the lock is lost, or taken away by closing its {@link Candidacy} or {@link Coordination}; not when
      * you close this object. Callbacks run on a thread of their own, and may block. This process releases the lock when
-     * they have returned, or after a second.
+     * they have returned, or after a second. {@link #isStoppedCleanly} tells the two causes apart.
      *
-     * <p>All callers get the same future, and cannot complete or cancel it. Its {@code orTimeout} and {@code
-     * completeOnTimeout} return a new one.
+     * <p>Each call returns a new future: cancel it to remove its callbacks. While 1,000 are incomplete, further calls
+     * share one that cannot be cancelled, so poll {@link #isSurelyMine} instead. {@code orTimeout} and {@code
+     * completeOnTimeout} return a new future.
      */
     public synchronized CompletableFuture<Void> lost() {
         if (isLost) {
             return CompletableFuture.completedFuture(null);
         }
-        if (loss == null) {
-            loss = new Loss(connection::isOwnThread);
+        losses.removeIf(Loss::isDone);
+        if (losses.size() < MAX_OWN_FUTURES) {
+            return newLoss(false);
         }
+        if (shared == null) {
+            shared = newLoss(true);
+        }
+        return shared;
+    }
+
+    private Loss newLoss(boolean isShared) {
+        Loss loss = new Loss(connection::isOwnThread, isShared);
+        losses.add(loss);
         return loss;
+    }
+
+    /**
+     * Whether {@link #lost} has completed only because this process has closed the {@link Candidacy} or {@link
+     * Coordination}. False while the lock is held, and after a timeout or a revocation.
+     */
+    public synchronized boolean isStoppedCleanly() {
+        return isStoppedCleanly;
     }
 
     /** Runs a short action when the lock is lost, or at once if it was. */
@@ -95,7 +119,8 @@ public final class Held implements AutoCloseable {
                 return;
             }
             isReleased = true;
-            withdraw();
+            isStoppedCleanly = false; // a task that was told to stop may still run
+            withdraw(false);
         }
         LOG.warn("lost {} with token {}: {}", name, token, reason);
         var unused = releaseAfterCallbacks();
@@ -113,16 +138,19 @@ public final class Held implements AutoCloseable {
     }
 
     /** Tells the holder to stop, but does not release the lock. Returns false if it was lost or closed before. */
-    synchronized boolean withdraw() {
+    boolean withdraw() {
+        return withdraw(connection.isSure());
+    }
+
+    private synchronized boolean withdraw(boolean isClean) {
         if (isOver) {
             return false;
         }
         isOver = true;
         isLost = true;
+        isStoppedCleanly = isClean;
         onLoss.run();
-        if (loss != null) {
-            loss.announce();
-        }
+        losses.forEach(Loss::announce);
         return true;
     }
 
@@ -131,7 +159,7 @@ public final class Held implements AutoCloseable {
     }
 
     private synchronized boolean hasPendingCallbacks() {
-        return loss != null && loss.hasPendingCallbacks();
+        return losses.stream().anyMatch(Loss::hasPendingCallbacks);
     }
 
     /** Releases the lock, and completes when others can acquire it. Cancelling the future does not stop that. */

@@ -10,8 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The future of {@link Held#lost}. All callers share it, because a copy for each would stay in memory as long as the
- * lock is held. So none of them can complete it.
+ * A future of {@link Held#lost}. It belongs to one caller, or is shared; a shared one cannot be cancelled or completed.
  *
  * <p>It is done as soon as the loss is announced. Its callbacks run on threads that do nothing else: no busy
  * pool delays them, and one that blocks holds up neither the node nor the holders of other locks.
@@ -19,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 final class Loss extends RequestFuture<Void> {
     private static final Executor CALLBACKS = new CallbackThreads("raftkit-lost-lock");
 
+    private final boolean isShared;
     private volatile boolean isAnnounced;
     private volatile boolean hasPendingCallbacks;
 
-    Loss(BooleanSupplier isOwnThread) {
+    Loss(BooleanSupplier isOwnThread, boolean isShared) {
         super(isOwnThread);
+        this.isShared = isShared;
     }
 
     void announce() {
@@ -42,22 +43,22 @@ final class Loss extends RequestFuture<Void> {
 
     @Override
     public boolean isDone() {
-        return isAnnounced;
+        return isAnnounced || super.isDone();
     }
 
     @Override
     public boolean complete(@Nullable Void value) {
-        return false;
+        return !isShared && super.complete(null);
     }
 
     @Override
     public boolean completeExceptionally(Throwable failure) {
-        return false;
+        return !isShared && super.completeExceptionally(failure);
     }
 
     @Override
     public boolean cancel(boolean mayInterrupt) {
-        return false;
+        return !isShared && super.cancel(mayInterrupt);
     }
 
     @Override
@@ -79,7 +80,8 @@ final class Loss extends RequestFuture<Void> {
     @Override
     public CompletableFuture<Void> copy() {
         CompletableFuture<Void> copy = newIncompleteFuture();
-        var unused = anyOf(this, copy).thenRun(() -> copy.complete(null));
+        var unused = anyOf(this, copy)
+                .handle((done, failure) -> failure == null ? copy.complete(null) : copy.completeExceptionally(failure));
         return copy;
     }
 }

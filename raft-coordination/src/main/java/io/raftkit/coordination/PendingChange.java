@@ -3,6 +3,7 @@ package io.raftkit.coordination;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.RequestFuture;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -14,7 +15,9 @@ import org.jspecify.annotations.Nullable;
  * true only if it has withdrawn the command.
  */
 final class PendingChange<T> extends RequestFuture<T> {
-    private final Bytes command;
+    /** For the result of a command that had no effect, the command that takes its place. */
+    private final Function<Bytes, Optional<Bytes>> next;
+
     private final Function<Bytes, T> decoder;
 
     // Guarded by this object.
@@ -24,13 +27,13 @@ final class PendingChange<T> extends RequestFuture<T> {
     /** The session's future; null until it has taken the command. */
     private @Nullable CompletableFuture<Bytes> sent;
 
-    PendingChange(BooleanSupplier isOwnThread, Bytes command, Function<Bytes, T> decoder) {
+    PendingChange(BooleanSupplier isOwnThread, Function<Bytes, Optional<Bytes>> next, Function<Bytes, T> decoder) {
         super(isOwnThread);
-        this.command = command;
+        this.next = next;
         this.decoder = decoder;
     }
 
-    void send(Connection open) {
+    void send(Connection open, Bytes command) {
         synchronized (this) {
             if (isGivenUp) {
                 return;
@@ -43,11 +46,15 @@ final class PendingChange<T> extends RequestFuture<T> {
         }
         var unused = proposed.whenComplete((result, failure) -> {
             if (failure == null) {
-                Failures.passOn(this, () -> complete(decoder.apply(result)));
+                Failures.passOn(this, () -> answered(open, result));
             } else if (!isGivenUp()) {
                 completeExceptionally(Failures.cause(failure));
             }
         });
+    }
+
+    private void answered(Connection open, Bytes result) {
+        next.apply(result).ifPresentOrElse(command -> send(open, command), () -> complete(decoder.apply(result)));
     }
 
     private synchronized boolean isGivenUp() {

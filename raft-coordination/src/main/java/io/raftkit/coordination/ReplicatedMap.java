@@ -98,8 +98,11 @@ public final class ReplicatedMap<V> {
     }
 
     /**
-     * Sets the value of a key if the present one, as bytes, is the expected one. Returns whether it was. The new value
-     * has no lifetime.
+     * Sets the value of a key if the present one is the expected one. Returns whether it was. The new value has no
+     * lifetime.
+     *
+     * <p>Two values are the same if this map's codec encodes them alike. If an earlier codec has stored other bytes for
+     * the value, the change takes a second command, which changes that do not wait for its result may overtake.
      */
     public boolean replace(String key, V expected, V value) {
         return coordination.await("replace()", () -> replaceAsync(key, expected, value));
@@ -143,9 +146,11 @@ public final class ReplicatedMap<V> {
     }
 
     private Optional<V> value(Bytes answer) {
-        return answer.isEmpty()
-                ? Optional.empty()
-                : Optional.of(codec.decode(answer.slice(Long.BYTES + Integer.BYTES)));
+        return stored(answer).flatMap(bytes -> Optional.of(codec.decode(bytes)));
+    }
+
+    private static Optional<Bytes> stored(Bytes answer) {
+        return answer.isEmpty() ? Optional.empty() : Optional.of(answer.slice(Long.BYTES + Integer.BYTES));
     }
 
     /** Like {@link #all}. */
@@ -225,14 +230,31 @@ public final class ReplicatedMap<V> {
 
     private <T> CompletableFuture<T> write(String key, Change change, Function<Bytes, T> decoder) {
         Maps.Key written = new Maps.Key(name, Messages.checkName(key));
-        Bytes command = Messages.write(written, change.condition, change.expected, change.value, change.lifetimeMillis);
-        CompletableFuture<T> answer = coordination.propose(command, decoder);
+        Function<Bytes, Bytes> expecting =
+                expected -> Messages.write(written, change.condition, expected, change.value, change.lifetimeMillis);
+        CompletableFuture<T> answer = coordination.propose(
+                expecting.apply(change.expected),
+                result -> otherEncoding(change, result).map(expecting),
+                decoder);
         if (change.lifetimeMillis > 0) { // also after a failure: the value may have been written nevertheless
             Duration lifetime = Duration.ofMillis(change.lifetimeMillis);
             var unused =
                     answer.whenComplete((done, failure) -> coordination.expiry().later(lifetime));
         }
         return answer;
+    }
+
+    /** The stored bytes, if a replacement has failed although they are an encoding of the expected value. */
+    private Optional<Bytes> otherEncoding(Change change, Bytes written) {
+        if (change.condition != Messages.IF_EQUAL || isDone(written)) {
+            return Optional.empty();
+        }
+        try {
+            return stored(written.slice(1))
+                    .filter(bytes -> codec.encode(codec.decode(bytes)).equals(change.expected));
+        } catch (RuntimeException unreadable) {
+            return Optional.empty(); // so it is not the expected value
+        }
     }
 
     private static boolean isDone(Bytes written) {

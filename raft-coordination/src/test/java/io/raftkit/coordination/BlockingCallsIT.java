@@ -12,6 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The methods that wait for the cluster. */
 class BlockingCallsIT {
@@ -48,7 +50,6 @@ class BlockingCallsIT {
                             .locks()
                             .revokeAsync("lock/free", Duration.ofHours(1))
                             .join(),
-                    coordination::close,
                     () -> map.putAsync("goes on", "1").join(),
                     () -> released.release().get(),
                     () -> held.lost().get());
@@ -68,6 +69,35 @@ class BlockingCallsIT {
             assertThat(held.isSurelyMine()).isTrue();
             map.remove("ready"); // after the changes of the listener
             assertThat(map.all()).containsOnlyKeys("x", "goes on");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closeInAListenerReleasesTheLocksAfterTheTaskOfALeader(boolean leads) throws Exception {
+        try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine);
+                Coordination other = Coordination.on(cluster.leader())) {
+            Coordination worker = Coordination.on(cluster.leader(), Duration.ofHours(1));
+            Held held = worker.lock("a").acquire();
+            if (leads) {
+                CompletableFuture<Void> began = new CompletableFuture<>();
+                worker.leadership("l").whileLeading(leadership -> {
+                    began.complete(null);
+                    leadership.lost().join();
+                    worker.counter("clean")
+                            .addAndGetAsync(leadership.isStoppedCleanly() ? 1 : 0)
+                            .join();
+                });
+                began.join();
+            }
+            worker.map("m", Codec.TEXT).listen((key, value) -> worker.close());
+
+            other.map("m", Codec.TEXT).put("stop", "now");
+
+            other.lock("a").acquire(Duration.ofMinutes(1)).close();
+            assertThat(held.isStoppedCleanly()).isTrue();
+            assertThat(other.counter("clean").get()).isEqualTo(leads ? 1 : 0);
+            assertThatThrownBy(() -> worker.counter("n").incrementAndGet()).hasMessageContaining("is closed");
         }
     }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,7 +99,44 @@ class LosingTest {
     }
 
     @Test
-    void callersLeaveNothingBehindAndDoNotDisturbEachOther() throws InterruptedException {
+    void cancelledFutureRunsNoCallbackAndDisturbsNoOther() {
+        CompletableFuture<Void> kept = held.lost();
+        AtomicInteger ran = new AtomicInteger();
+        for (int i = 0; i < 3_000; i++) {
+            CompletableFuture<Void> given = held.lost();
+            var unused = given.thenRun(ran::incrementAndGet);
+            assertThat(given.cancel(false)).isTrue();
+        }
+        assertThat(kept).isNotDone();
+
+        machines.get(here.closeAsync());
+
+        assertThat(kept).succeedsWithin(Duration.ofMinutes(1));
+        assertThat(ran).hasValue(0);
+    }
+
+    @Test
+    void callbackLearnsOfACleanStop() {
+        assertThat(held.isStoppedCleanly()).isFalse();
+        CompletableFuture<Boolean> isClean = held.lost().thenApply(lost -> held.isStoppedCleanly());
+        machines.get(here.closeAsync());
+        assertThat(isClean).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(true);
+    }
+
+    @Test
+    void closeAfterALossIsNoCleanStop() {
+        follower.cut(TIMEOUT.multipliedBy(3));
+        machines.get(there.lock("a").acquireAsync());
+        var unused = here.closeAsync();
+        assertThat(held.lost()).isDone();
+        assertThat(held.isStoppedCleanly()).isFalse();
+    }
+
+    @Test
+    void callersThatPollShareAFutureAndDoNotDisturbEachOther() throws InterruptedException {
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(held.lost()).isNotDone();
+        }
         CompletableFuture<Void> lost = held.lost();
         assertThat((Object) held.lost()).isSameAs(lost);
         assertThat(held.lost().cancel(false)).isFalse();

@@ -1,0 +1,59 @@
+package io.raftkit.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.typed.Codec;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** A map has the number 7, which an earlier codec wrote as 007. */
+class ChangedCodecTest {
+    private static final Codec<Integer> NUMBERS =
+            Codec.of(number -> Bytes.utf8(number.toString()), bytes -> Integer.valueOf(bytes.toUtf8()));
+
+    private final Machines machines = new Machines(1);
+    private final ReplicatedMap<String> earlier;
+    private final ReplicatedMap<Integer> map;
+
+    ChangedCodecTest() {
+        machines.start(machine -> {});
+        Coordination coordination = Coordination.on(machines.follower().node());
+        earlier = coordination.map("m", Codec.TEXT);
+        map = coordination.map("m", NUMBERS);
+        machines.get(earlier.putAsync("k", "007"));
+    }
+
+    @Test
+    void valueThatWasReadIsReplacedWithItsNewLifetime() {
+        int read = machines.get(map.getAsync("k")).orElseThrow();
+
+        assertThat(machines.get(map.replaceAsync("k", read, 8, Duration.ofSeconds(5))))
+                .isTrue();
+
+        assertThat(machines.get(map.getAsync("k"))).contains(8);
+        machines.pass(Duration.ofSeconds(7));
+        assertThat(machines.get(map.getAsync("k"))).isEmpty();
+    }
+
+    @Test
+    void onlyOneOfTwoConcurrentReplacementsSucceeds() {
+        CompletableFuture<Boolean> first = map.replaceAsync("k", 7, 8);
+        CompletableFuture<Boolean> second = map.replaceAsync("k", 7, 9);
+
+        assertThat(List.of(machines.get(first), machines.get(second))).containsExactly(true, false);
+        assertThat(machines.get(map.getAsync("k"))).contains(8);
+    }
+
+    @Test
+    void otherMissingAndUnreadableValuesAreNotReplaced() {
+        machines.get(earlier.putAsync("unreadable", "six"));
+
+        for (String key : List.of("k", "missing", "unreadable")) {
+            assertThat(machines.get(map.replaceAsync(key, 6, 8))).as(key).isFalse();
+        }
+        assertThat(machines.get(earlier.allAsync()).values()).containsExactly("007", "six");
+    }
+}
