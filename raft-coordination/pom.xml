@@ -25,28 +25,6 @@
     <dependency>
       <groupId>io.raftkit</groupId>
       <artifactId>raft-storage-mapdb</artifactId>
-      <exclusions> <!-- 17 MB for the collections of MapDB, which the log does not use -->
-        <exclusion>
-          <groupId>org.mapdb</groupId>
-          <artifactId>elsa</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.jetbrains.kotlin</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>org.eclipse.collections</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.google.guava</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>at.yawk.lz4</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.raftkit</groupId>
@@ -56,10 +34,6 @@
       <groupId>io.raftkit</groupId>
       <artifactId>raft-server</artifactId>
       <exclusions>
-        <exclusion> <!-- it is above, without the collections -->
-          <groupId>io.raftkit</groupId>
-          <artifactId>raft-storage-mapdb</artifactId>
-        </exclusion>
         <exclusion> <!-- Spring Boot would begin to export all metrics -->
           <groupId>io.micrometer</groupId>
           <artifactId>micrometer-registry-prometheus</artifactId>

@@ -50,7 +50,7 @@ class ConsumersIT {
                     "org.jetbrains.kotlin:kotlin-stdlib:2.4.21",
                     "io.micrometer:micrometer-bom:1.18.0")
             .dependingOn(JACKSON_3 + "3.2.4");
-    private static final Project COORDINATION = node("coordination", "raft-coordination")
+    private static final Project COORDINATION = node("coordination", "raft-coordination" + Project.LOG_ONLY)
             .managing("com.google.protobuf:protobuf-java:4.27.4", "io.netty:netty-bom:4.2.0.Final")
             .dependingOn(JACKSON_3 + "3.0.0")
             .alsoRunning("StateWithoutLibraries", "TypedCommand");
@@ -172,12 +172,11 @@ class ConsumersIT {
     }
 
     @Test
-    void coordinationAndTheStarterBringNoLibrariesForCollections() throws Exception {
-        for (Project project : List.of(COORDINATION, boot("4.2.0"))) {
-            assertThat(Consumers.libraries(project))
-                    .contains("mapdb-3")
-                    .doesNotContain("kotlin-stdlib", "guava", "eclipse-collections", "elsa-", "lz4-java");
-        }
+    void coordinationAndTheStarterBringTheLibrariesOfMapDbUnlessExcluded() throws Exception {
+        String[] libraries = {"kotlin-stdlib", "guava", "eclipse-collections", "elsa-", "lz4-java"};
+
+        assertThat(Consumers.libraries(boot("4.2.0"))).contains(libraries);
+        assertThat(Consumers.libraries(COORDINATION)).contains("mapdb-3").doesNotContain(libraries);
     }
 
     @Test

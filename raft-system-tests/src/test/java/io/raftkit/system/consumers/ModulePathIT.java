@@ -33,7 +33,7 @@ class ModulePathIT {
     /** Has the log without the libraries of MapDB's collections, the automatic modules of Netty 4.1, and Jackson 3. */
     private static final Project OTHER = Project.named("modules-other")
             .managing("io.netty:netty-bom:4.1.100.Final")
-            .dependingOn("raft-coordination", "org.slf4j:slf4j-simple:2.0.20")
+            .dependingOn("raft-coordination" + Project.LOG_ONLY, "org.slf4j:slf4j-simple:2.0.20")
             .dependingOn("tools.jackson.core:jackson-databind:3.0.4")
             .alsoRunning("TypedCommand");
 
@@ -57,7 +57,8 @@ class ModulePathIT {
 
     @Test
     void theOtherLinesOfNettyAndJacksonNeedNoFlag() throws Exception {
-        String descriptor = NODE + " requires tools.jackson.databind; opens demo to tools.jackson.databind;";
+        String descriptor = "requires io.raftkit.coordination;" // which implies the transport and the stores
+                + " requires tools.jackson.databind; opens demo to tools.jackson.databind;";
 
         assertWorks(OTHER, run(OTHER, descriptor, List.of()));
     }

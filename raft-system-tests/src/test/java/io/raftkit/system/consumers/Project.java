@@ -1,5 +1,8 @@
 package io.raftkit.system.consumers;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,6 +18,9 @@ import java.util.stream.Stream;
  * @param parts classes that implement {@code Callable}, in the order in which they run
  */
 record Project(String name, String parent, List<String> managed, List<String> dependencies, List<String> parts) {
+    /** Appended to a dependency, this gives it the exclusions that the manual shows. */
+    static final String LOG_ONLY = " without collections";
+
     /** A project without dependencies that runs {@code ThreeNodes}. */
     static Project named(String name) {
         return new Project(name, "", List.of(), List.of(), List.of("ThreeNodes"));
@@ -63,12 +69,22 @@ record Project(String name, String parent, List<String> managed, List<String> de
     private static String xml(List<String> artifacts) {
         return artifacts.stream()
                 .map(each -> "    <dependency>" + coordinates(each.contains(":") ? each : "io.raftkit:" + each)
+                        + (each.endsWith(LOG_ONLY) ? exclusions() : "")
                         + (each.contains("-bom:") ? "<type>pom</type><scope>import</scope>" : "") + "</dependency>")
                 .collect(Collectors.joining("\n"));
     }
 
+    private static String exclusions() {
+        try {
+            String manual = Files.readString(SeparateMaven.ROOT.resolve("docs/USING.md"));
+            return manual.replaceFirst("(?s).*(<exclusions>.*</exclusions>).*", "$1");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private static String coordinates(String artifact) {
-        String[] words = artifact.split(":", -1);
+        String[] words = artifact.replace(LOG_ONLY, "").split(":", -1);
         return "<groupId>" + words[0] + "</groupId><artifactId>" + words[1] + "</artifactId>"
                 + (words.length > 2 ? "<version>" + words[2] + "</version>" : "");
     }
