@@ -28,6 +28,8 @@ module io.raftkit.core {
             com.google.protobuf;
     exports io.raftkit.machines to
             io.raftkit.client;
+    exports io.raftkit.runtime.state to
+            io.raftkit.coordination.spring;
     exports io.raftkit.store to
             io.raftkit.storage.mapdb;
     exports io.raftkit.libraries to

@@ -108,14 +108,16 @@ public final class ApplicationState {
      * @throws IllegalStateException if another node uses the state machine, or it would keep that node's state
      */
     public void claim(String node, boolean hasSnapshot) {
+        String remedy = "create a new object for each node. If the Spring Boot starter has taken your bean, set"
+                + " raftkit.coordination.replicate-bean=false";
         boolean keepsItsState = !hasSnapshot || isOnDisk() || hasParts;
         if (keepsItsState && layers.stream().anyMatch(UsedStateMachines::contains)) {
             throw new IllegalStateException(node + ": the state machine object holds the state of another node,"
-                    + " to which this one would add its own: create a new object for each node");
+                    + " to which this one would add its own: " + remedy);
         }
         if (!UsedStateMachines.claim(layers)) {
             throw new IllegalStateException(node + ": another node that runs in this process has the same state"
-                    + " machine object: create a new object for each node");
+                    + " machine object: " + remedy);
         }
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The state machines in this process that belong to a running node, or hold the state of one. Another node would apply
  * its log on top of that state, and count everything twice.
  */
-final class UsedStateMachines {
+public final class UsedStateMachines {
     // Static, because the nodes of a process do not know each other.
     private static final Set<Identity> USED = ConcurrentHashMap.newKeySet();
     private static final Set<Identity> CLAIMED = ConcurrentHashMap.newKeySet();
@@ -63,6 +63,11 @@ final class UsedStateMachines {
     /** Releases a {@link #claim}, after which another node may start with the state machine. */
     static void release(Object machine) {
         CLAIMED.remove(new Identity(machine));
+    }
+
+    /** Whether a running node has this state machine, also as a part of its own. */
+    public static boolean isClaimed(Object machine) {
+        return CLAIMED.contains(new Identity(machine));
     }
 
     static boolean contains(Object machine) {

@@ -55,6 +55,8 @@ final class ClusterLink implements AutoCloseable {
             StateMachines machines = StateMachines.of("coordination", Coordination.stateMachine());
             if (own != null) {
                 machines = machines.and(APPLICATION, own, APPLICATION_SINCE);
+            }
+            if (own != null && !(own instanceof ReplicatedBean.Vacancy)) {
                 server.node(node -> node.applicationVersion(APPLICATION_SINCE));
             }
             settings.accept(server);

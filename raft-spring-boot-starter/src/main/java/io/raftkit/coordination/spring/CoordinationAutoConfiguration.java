@@ -2,19 +2,15 @@ package io.raftkit.coordination.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkit.RaftAccess;
-import io.raftkit.RaftNode;
 import io.raftkit.Session;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
-import io.raftkit.spi.StateMachine;
 import io.raftkit.transport.netty.TlsOptions;
 import io.raftkit.typed.Protocol;
 import io.raftkit.typed.TypedClient;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -34,6 +30,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.Ordered;
@@ -48,10 +45,13 @@ import org.springframework.core.annotation.Order;
 public final class CoordinationAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinationAutoConfiguration.class);
 
-    /** Needs the properties, so that a misspelt one fails the start even with lazy initialization. */
+    /** Not lazy, so that a misspelt property fails the start even with lazy initialization. */
     @Bean
     @Lazy(false)
     ShutdownOrder coordinationShutdownOrder(ConfigurableApplicationContext context, CoordinationProperties given) {
+        if (given.checkSpelling()) {
+            UnknownProperties.checkSpelling(context.getEnvironment());
+        }
         boolean isHalfSetUp = !given.members().isEmpty() || !given.join().isEmpty() || given.directory() != null;
         if (isHalfSetUp && context.getBeanNamesForType(Coordination.class, true, false).length == 0) {
             LOG.warn("RaftKit starts no node, because this instance has no id. {}", OnClusterCondition.REMEDY);
@@ -71,6 +71,7 @@ public final class CoordinationAutoConfiguration {
         /** Not lazy: the other members need this node's vote. */
         @Bean
         @Lazy(false)
+        @DependsOn("coordinationShutdownOrder") // which checks the spelling
         ClusterLink coordinationLink(CoordinationProperties given, ApplicationContext context) {
             CoordinationProperties.Tls named = given.inMemory() ? null : given.tls();
             TlsOptions tls = named == null
@@ -91,21 +92,7 @@ public final class CoordinationAutoConfiguration {
                         .orderedStream()
                         .forEach(customizer -> customizer.customize(server));
             };
-            return ClusterLink.start(ownStateMachine(context), complete, given.sessionTimeout());
-        }
-
-        /** One state machine must never be in two nodes, so those of other contexts do not count either. */
-        private static @Nullable StateMachine ownStateMachine(ApplicationContext context) {
-            String[] names = context.getBeanNamesForType(StateMachine.class);
-            if (names.length == 0) {
-                return null;
-            }
-            if (context.getBeanNamesForType(RaftNode.class).length > 0
-                    || context.getBeanNamesForType(RaftServer.class).length > 0) {
-                LOG.info("the starter does not replicate {}: the application has a node of its own", List.of(names));
-                return null;
-            }
-            return context.getBean(StateMachine.class);
+            return ClusterLink.start(ReplicatedBean.of(context, given), complete, given.sessionTimeout());
         }
 
         @Bean(destroyMethod = "")

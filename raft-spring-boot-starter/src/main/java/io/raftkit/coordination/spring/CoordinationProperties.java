@@ -38,9 +38,11 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param requestTimeout How long a request waits for its answer. By default 10 s.
  * @param leadership Name of a leadership for which this instance campaigns while the application runs.
  * @param readiness Whether the application refuses traffic while its node takes no part in the cluster.
+ * @param replicateBean Whether the node replicates a StateMachine bean. Set it to false if your own node uses the bean.
+ * @param checkSpelling Whether an unknown property fails the start if it resembles a known one.
  * @param settings Any other setting of a RaftServer by its name, such as snapshot-entries.
  */
-@ConfigurationProperties(prefix = CoordinationProperties.PREFIX, ignoreUnknownFields = false)
+@ConfigurationProperties(prefix = CoordinationProperties.PREFIX)
 record CoordinationProperties(
         @Nullable String id,
         @DefaultValue List<String> members,
@@ -67,6 +69,8 @@ record CoordinationProperties(
         @Nullable Duration requestTimeout,
         @Nullable String leadership,
         @DefaultValue("true") boolean readiness,
+        @DefaultValue("true") boolean replicateBean,
+        @DefaultValue("true") boolean checkSpelling,
         @DefaultValue Map<String, String> settings) {
     static final String PREFIX = "raftkit.coordination";
 

@@ -6,7 +6,10 @@ import io.raftkit.model.Suffrage;
 import io.raftkit.server.RaftServer;
 import io.raftkit.spi.NodeListener;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.AvailabilityState;
@@ -19,11 +22,14 @@ import org.springframework.context.ApplicationEventPublisher;
  * would race with Spring Boot's own at the start, and overwrite those of the application.
  */
 final class NodeAvailability extends ApplicationAvailabilityBean {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeAvailability.class);
+
     /** An instance that has served stays ready through an election, but not if its members cannot hold one. */
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(30);
 
     private final @Nullable RaftServer server;
     private final boolean lowersReadiness;
+    private final AtomicBoolean hasExplained = new AtomicBoolean();
     private volatile boolean hasBeenReady;
 
     NodeAvailability(ClusterLink link, boolean lowersReadiness) {
@@ -50,6 +56,11 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
             return new AvailabilityChangeEvent<>(server, type.cast(LivenessState.BROKEN));
         }
         if (server != null && type == ReadinessState.class && lowersReadiness && !isReady(server)) {
+            if (!hasExplained.getAndSet(true)) {
+                LOG.info(
+                        "the application is not ready while its node is not; {}=false makes it independent",
+                        SetupException.property("readiness"));
+            }
             return new AvailabilityChangeEvent<>(server, type.cast(ReadinessState.REFUSING_TRAFFIC));
         }
         return super.getLastChangeEvent(type);

@@ -42,6 +42,8 @@ final class NodeProperties {
             Map.entry("adminTokenFile", "admin-token-file"),
             Map.entry("clientTokenFile", "client-token-file"),
             Map.entry("joinTokenFile", "join-token-file"),
+            Map.entry("openAdmin", "settings.open-admin"),
+            Map.entry("openJoin", "settings.open-join"),
             Map.entry("openHttp", "settings.open-http"));
 
     private NodeProperties() {}

@@ -2,15 +2,9 @@ package io.raftkit.coordination.spring;
 
 import io.raftkit.coordination.Coordination;
 import io.raftkit.typed.TypedClient;
-import java.util.Objects;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
-import org.springframework.boot.context.properties.bind.BindException;
-import org.springframework.boot.context.properties.bind.BindHandler;
-import org.springframework.boot.context.properties.bind.Bindable;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.core.Ordered;
@@ -49,16 +43,8 @@ final class SetupFailureAnalyzer implements FailureAnalyzer {
 
     /** The beans of the application are created first, so a misspelt property was not reported yet. */
     private String mistakeOr(String otherwise) {
-        try {
-            Binder.get(environment)
-                    .bind(
-                            CoordinationProperties.PREFIX,
-                            Bindable.of(CoordinationProperties.class),
-                            new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
-            return otherwise;
-        } catch (BindException e) {
-            return String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
-        }
+        List<?> unknown = UnknownProperties.of(environment);
+        return unknown.isEmpty() ? otherwise : "These properties are unknown: " + unknown;
     }
 
     private boolean isNotSetUp(@Nullable Class<?> bean) {

@@ -3,6 +3,7 @@ package io.raftkit.coordination.spring;
 import static io.raftkit.coordination.spring.Applications.address;
 import static io.raftkit.coordination.spring.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -10,9 +11,11 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftkit.RaftAccess;
 import io.raftkit.Session;
+import io.raftkit.StateMachines;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.spring.Applications.Plain;
 import io.raftkit.model.Bytes;
+import io.raftkit.server.RaftServer;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.Protocol;
@@ -29,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 
@@ -167,6 +172,84 @@ class BeansIT {
         var restarted = applications.start(Host.class, properties);
         assertThat(note(restarted, "b")).isEqualTo("ab");
         assertThat(restarted.getBean(Coordination.class).counter("runs").get()).isEqualTo(1);
+    }
+
+    static class TwoBeans extends Host {
+        @Bean
+        StateMachine drafts() {
+            return NOTES.stateMachine(new Notes());
+        }
+    }
+
+    static class OwnNode {
+        @Bean
+        StateMachine notes() {
+            return NOTES.stateMachine(new Notes());
+        }
+
+        @Bean
+        AutoCloseable service(StateMachine notes) {
+            return startNode(StateMachines.of("notes", notes));
+        }
+    }
+
+    /** A service that hides its node. */
+    private static AutoCloseable startNode(StateMachine machine) {
+        RaftServer server = RaftServer.builder()
+                .set("inMemory", "true")
+                .stateMachine(machine)
+                .start();
+        return server::close;
+    }
+
+    @Test
+    void beanOfTheApplicationsOwnNodeIsLeftAlone() {
+        var context = applications.start(OwnNode.class, "in-memory=true");
+
+        Coordination coordination = context.getBean(Coordination.class);
+        assertThat(coordination.counter("runs").incrementAndGet()).isEqualTo(1);
+        assertThat(coordination.server().node().supportedLevels().application()).isZero();
+    }
+
+    @Test
+    void ownNodeThatStartsLaterNamesThePropertyWithWhichItWorks() throws Exception {
+        var taken = applications.start(Host.class, "in-memory=true");
+        assertThatThrownBy(() -> startNode(taken.getBean(StateMachine.class)))
+                .hasMessageContaining("raftkit.coordination.replicate-bean=false");
+
+        var left = applications.start(Host.class, "in-memory=true", "replicate-bean=false");
+        startNode(left.getBean(StateMachine.class)).close();
+    }
+
+    @Test
+    void severalBeansAreLeftAlone() {
+        var context = applications.start(TwoBeans.class, "in-memory=true");
+
+        assertThat(context.getBean(Coordination.class).counter("runs").incrementAndGet())
+                .isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void secondBeanDoesNotDropTheStateOfTheFirst(boolean hasSnapshot) {
+        String[] properties = {"id=n1", "members=n1=" + address(), "directory=" + directory};
+        try (var first = applications.start(Host.class, properties)) {
+            assertThat(note(first, "a")).isEqualTo("a");
+            if (hasSnapshot) {
+                first.getBean(Coordination.class).server().node().snapshot().join();
+            }
+        }
+
+        assertThatThrownBy(() -> {
+                    try (var second = applications.start(TwoBeans.class, properties)) {
+                        RaftServer server = second.getBean(Coordination.class).server();
+                        await(() -> server.node().failure().isPresent());
+                        throw server.node().failure().orElseThrow();
+                    }
+                })
+                .hasStackTraceContaining("none of them is @Primary");
+
+        assertThat(note(applications.start(Host.class, properties), "b")).isEqualTo("ab");
     }
 
     @Test

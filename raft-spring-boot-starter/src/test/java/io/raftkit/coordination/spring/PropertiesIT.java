@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -42,6 +43,9 @@ class PropertiesIT {
         id=n1 tls.certificate=a.pem                 | raftkit.coordination.tls.trust is missing
         id=n1 tls.bundle=none                       | raftkit.coordination.tls.bundle:
         id=n1 servers=n1=:7100                      | without a node
+        id=n1 directroy=d                           | raftkit.coordination.check-spelling=false
+        in-memory=true client-tokens-file=t         | client-tokens-file is unknown
+        in-memory=true tls.certficate=a.pem         | tls.certficate is unknown
         servers=nonsense                            | raftkit.coordination.servers:
         in-memory=true session-timeout=1s           | the session timeout must be 3 s to 1 hour
         in-memory=true settings.snapshot-entrys=5   | but snapshotChunkBytes, snapshotEntries
@@ -75,6 +79,12 @@ class PropertiesIT {
         with(client + " members=n1=:7000 clients=:7100 settings.keep=3")
                 .run(context -> assertThat(NodeProperties.onlyForANode(context.getBean(CoordinationProperties.class)))
                         .containsExactly("members", "clients", "settings.keep"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock-name=billing ttl=5 jobs[0].name=a client.retries=3", "member=a check-spelling=false"})
+    void applicationMayHaveItsOwnPropertiesBelowThePrefix(String own) {
+        with("in-memory=true " + own).run(context -> assertThat(context).hasSingleBean(Coordination.class));
     }
 
     @Test

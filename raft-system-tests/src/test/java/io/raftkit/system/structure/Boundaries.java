@@ -56,7 +56,7 @@ public final class Boundaries {
      * All internal types of other modules that a module uses, below the root package; {@code *} is a package. Adapters
      * name libraries whose version does not fit. The client shares frames and security with the transport, and its port
      * checks session requests. Server and command line share backups and the data directory. Testkit and benchmarks
-     * step the algorithm without a node.
+     * step the algorithm without a node. The starter leaves a bean alone that another node has.
      */
     static final Map<String, Set<String>> SHARED = Map.of(
             "raft-transport-netty",
@@ -75,6 +75,8 @@ public final class Boundaries {
             Set.of("client.backup.*", "transport.netty.wire.NettyLibrary"),
             "raft-cli",
             Set.of("client.backup.*", "server.setup.*"),
+            "raft-spring-boot-starter",
+            Set.of("runtime.state.UsedStateMachines"),
             "raft-examples",
             Set.of(
                     "cli.Main",
