@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 
 /** Acknowledged writes survive when the process of a {@link FileLog} is killed. */
-@Tag("full")
+@Tag("soak")
 class FileLogKillIT extends LogStoreKillContract {
     @Override
     protected LogStore open(Path directory) {

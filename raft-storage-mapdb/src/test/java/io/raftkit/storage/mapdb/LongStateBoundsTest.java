@@ -3,7 +3,7 @@ package io.raftkit.storage.mapdb;
 import org.junit.jupiter.api.Tag;
 
 /** The same bounds after ten times as many changes. */
-@Tag("full")
+@Tag("soak")
 class LongStateBoundsTest extends StateBoundsTest {
     @Override
     int times() {

@@ -5,10 +5,12 @@ import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.testkit.contract.DurableStateMachineContract;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class MapDbStateContractTest extends DurableStateMachineContract {
     @Override
     protected DurableStateMachine open(Path directory) {

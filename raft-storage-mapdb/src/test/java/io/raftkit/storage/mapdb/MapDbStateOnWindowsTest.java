@@ -3,7 +3,7 @@ package io.raftkit.storage.mapdb;
 import org.junit.jupiter.api.Tag;
 
 /** The same contract, on a file system with the restrictions of Windows. */
-@Tag("full")
+@Tag("soak")
 class MapDbStateOnWindowsTest extends MapDbStateContractTest {
     @Override
     protected boolean imitatesWindows() {

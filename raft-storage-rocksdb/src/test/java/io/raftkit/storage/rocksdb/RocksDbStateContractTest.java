@@ -6,8 +6,11 @@ import io.raftkit.testkit.contract.DurableStateMachineContract;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("full")
+@Execution(ExecutionMode.CONCURRENT)
 class RocksDbStateContractTest extends DurableStateMachineContract {
     @Override
     protected DurableStateMachine open(Path directory) {

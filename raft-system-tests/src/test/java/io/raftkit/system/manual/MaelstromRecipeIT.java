@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The script of docs/TESTING.md starts a node from another directory, as Maelstrom does. */
-@Tag("full")
+@Tag("soak")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
 class MaelstromRecipeIT {
     private static final Path PROJECT = Path.of("").toAbsolutePath().resolve("..");

@@ -58,7 +58,7 @@ class MatrixIT {
     }
 
     @TestFactory
-    @Tag("full")
+    @Tag("soak")
     List<DynamicTest> everyCombinationKeepsItsData() {
         return WANTED.isEmpty() ? run(Selection.full()) : List.of();
     }

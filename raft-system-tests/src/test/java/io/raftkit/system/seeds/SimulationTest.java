@@ -19,11 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs 200 seeds, or 2,000 in the full tier. {@code -Draftkit.seeds=N} sets their number and {@code -Draftkit.from=S}
+ * Runs 2,000 seeds in the full tier, or 200 if it is named alone. {@code -Draftkit.seeds=N} sets their number and {@code -Draftkit.from=S}
  * the first one. {@code -Draftkit.seed=S} runs a single seed, and {@code -Draftkit.only=KEPT} replays its minimised
  * run. A seed that fails is minimised, and its timeline is written as a page.
  */
 @Tag("seeds") // .ci/run runs it beside the other tests
+@Tag("full")
 class SimulationTest {
     private static final long SEEDS = 2_000;
 

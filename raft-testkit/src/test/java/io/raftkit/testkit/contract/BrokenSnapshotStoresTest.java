@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Snapshot stores that break one promise each: the contract notices, and says which. */
-@Tag("full")
+@Tag("soak")
 class BrokenSnapshotStoresTest {
     abstract static class AtFewPlaces extends DirectorySnapshotStoreContract {
         @Override

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A store that a user has brought runs in the simulation, and what is wrong with it is found there too. */
-@Tag("full")
+@Tag("soak")
 class StoresInSimulationTest {
     private static final int SEEDS = 10;
     private static final int MOST_SEEDS = 200;

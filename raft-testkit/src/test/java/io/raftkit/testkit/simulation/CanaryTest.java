@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Breaks a log store or state machine on purpose, and checks that the simulation finds it. */
-@Tag("full")
+@Tag("soak")
 class CanaryTest {
     private static final int MAX_SEEDS = 2_000;
 

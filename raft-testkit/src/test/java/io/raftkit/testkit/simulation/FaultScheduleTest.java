@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All faults pass through the schedule, and each can be left out. */
-@Tag("full")
+@Tag("soak")
 class FaultScheduleTest {
     private static final int SEEDS = 8;
 

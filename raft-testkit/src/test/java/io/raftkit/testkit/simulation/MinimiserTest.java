@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The minimiser keeps only the faults that a run needs to fail. */
-@Tag("full")
+@Tag("soak")
 class MinimiserTest {
     private static final Pattern KEPT = Pattern.compile("-Draftkit\\.only=(\\S+)");
 
