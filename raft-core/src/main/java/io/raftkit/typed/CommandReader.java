@@ -5,6 +5,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Checked;
+import io.raftkit.typed.json.CommandScope;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -39,7 +40,11 @@ final class CommandReader<C> {
 
     /** See {@link Codec#check}. From any thread. */
     int check(Bytes command) {
-        return exclusively(() -> codec.check(command));
+        return strictly(() -> codec.check(command));
+    }
+
+    private <T> T strictly(Supplier<T> decoder) {
+        return exclusively(() -> CommandScope.read(decoder));
     }
 
     /** Runs code that may use the codec, and keeps checks out meanwhile unless the codec is thread-safe. */
@@ -64,7 +69,7 @@ final class CommandReader<C> {
     private C readChecked(ApplyContext context, Bytes command) {
         boolean isEarlier = context.checked() == Checked.BY_EARLIER_VERSION;
         try {
-            C value = exclusively(() -> isEarlier ? codec.decodeEarlier(command) : codec.decode(command));
+            C value = strictly(() -> isEarlier ? codec.decodeEarlier(command) : codec.decode(command));
             if (isEarlier && !hasIgnoredAField) {
                 objection(command).ifPresent(reason -> warnOfIgnoredField(context, reason));
             }
@@ -86,7 +91,7 @@ final class CommandReader<C> {
     /** Why {@link Codec#decode} refuses a command; empty if it does not. */
     private Optional<String> objection(Bytes command) {
         try {
-            var unused = exclusively(() -> codec.decode(command));
+            var unused = strictly(() -> codec.decode(command));
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -107,7 +112,7 @@ final class CommandReader<C> {
     private C readUnchecked(ApplyContext context, Bytes command) {
         boolean isLegacy = context.features() < Levels.REVISED_RULES;
         try {
-            return exclusively(() -> isLegacy ? codec.decodeLegacy(command) : codec.decode(command));
+            return isLegacy ? exclusively(() -> codec.decodeLegacy(command)) : strictly(() -> codec.decode(command));
         } catch (IllegalArgumentException e) {
             if (!isLegacy) {
                 throwErrorIn(e);

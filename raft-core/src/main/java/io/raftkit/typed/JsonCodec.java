@@ -15,20 +15,21 @@ import java.lang.reflect.Type;
  *
  * <p>Fields may be records, sealed interfaces, enums, primitives, strings, {@link Bytes}, values of {@code java.time},
  * optionals, arrays, collections, maps, and other classes that Jackson can read. Sets and maps keep their order. A
- * missing field is null, an empty optional, 0 or false. Objects and arrays nest at most 100 deep.
+ * missing field is null, an empty optional, 0 or false. In a command, objects and arrays nest at most 100 deep.
  *
  * <p>Reflection over this class needs Jackson 2, so with only Jackson 3, do not make it a bean of Spring.
  *
- * <p>Methods of a record such as {@code isEmpty()} are not written unless they have {@code @JsonProperty}. {@link
+ * <p>Methods of a record such as {@code isEmpty()} are written only if they have {@code @JsonProperty}, or if the
+ * value needs them. To find that out, {@link #encode} reads values of such types back. {@link
  * Bytes} and values of {@code java.time} can be keys of maps. Sorted sets and maps come back in their natural order.
  * Jackson's own limits apply too, such as 50,000 characters for a key. An unknown field is ignored if it is null, is in
- * a result, or is in a command that an earlier version has checked. In a query, it is also ignored if your mapper or
+ * a result, or is in a command that an earlier version has checked. Outside commands, it is also ignored if your mapper or
  * {@code ignoreUnknown = true} says so.
  *
  * <h2>Types that are refused</h2>
  *
- * <p>{@code of} examines every type that a value can contain, except in fields with {@code @JsonDeserialize}. Use that
- * annotation, even without arguments, for a field that is always null or empty.
+ * <p>{@code of} examines every type that a value can contain, except in fields with {@code @JsonDeserialize}. If
+ * Jackson cannot create a field or subtype, {@link #encode} refuses only the values that use it.
  *
  * <ul>
  *   <li>Two subtypes with one name: rename one by {@code @JsonTypeName}. If a log has such commands, leave the name to
@@ -59,10 +60,10 @@ import java.lang.reflect.Type;
  *   <li>Your names, modules and formats stay, also those that lose something, such as times in milliseconds. The types
  *       above are added where the mapper has no format for them. Offsets and zones are kept, where Jackson would
  *       convert to UTC.
- *   <li>Unknown fields, subtypes and enum constants in commands are refused even if the mapper is lenient. A query or
- *       result that the codec refuses is read by your mapper as it is.
- *   <li>If you call the codec yourself, {@link #decode} is strict, {@link #decodeEarlier} ignores unknown fields, and
- *       {@link #decodeLegacy} uses only your mapper.
+ *   <li>Unknown fields, subtypes and enum constants in commands are refused even if the mapper is lenient. That holds
+ *       for the commands of a {@link Protocol}, also if your own codec wraps this one, and for {@link #check}.
+ *   <li>Everywhere else, as in snapshots, maps, queries and results, {@link #decode} is as lenient as your mapper.
+ *       {@link #decodeEarlier} always ignores unknown fields, and {@link #decodeLegacy} uses only your mapper.
  *   <li>With Jackson 2, {@code FAIL_ON_NULL_FOR_PRIMITIVES} and {@code FAIL_ON_MISSING_CREATOR_PROPERTIES} refuse
  *       missing fields if you enable them, until a field has {@link Since}. With Jackson 3, the first is always off.
  * </ul>
@@ -97,10 +98,11 @@ public final class JsonCodec<T> implements Codec<T> {
     }
 
     /**
-     * A codec with your own mapper of Jackson 2; for Jackson 3, see {@link Jackson3Codec}. Configure the mapper first.
-     * The codec does not change it, but adds what it lacks to a copy.
+     * A codec with your own mapper of Jackson 2; for Jackson 3, see {@link Jackson3Codec}. Configure the mapper before
+     * the codec's first use, which throws {@link IllegalStateException} if the mapper cannot create the type. The codec
+     * does not change it, but adds what it lacks to a copy.
      *
-     * @throws IllegalArgumentException if values of the type could never be read; the message names the field
+     * @throws IllegalArgumentException if values of the type would come back changed; the message names the field
      */
     public static <T> JsonCodec<T> of(Class<T> type, ObjectMapper mapper) {
         return new JsonCodec<>(MappedCodec.custom(type, Jackson2Mapper.of(mapper)));

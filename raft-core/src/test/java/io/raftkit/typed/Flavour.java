@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.raftkit.model.Bytes;
+import io.raftkit.typed.json.CommandScope;
 import io.raftkit.typed.json.Jackson3Mapper;
 import io.raftkit.typed.json.MappedCodec;
 import tools.jackson.databind.json.JsonMapper;
@@ -35,6 +37,15 @@ enum Flavour {
             case JACKSON_3 -> MappedCodec.standard(type.type(), Jackson3Mapper.standard(type.type()));
             case JACKSON_3_PLAIN_MAPPER -> Jackson3Codec.of(type, new JsonMapper());
         };
+    }
+
+    /** Decodes as a node decodes a command. */
+    static <T> T command(Codec<T> codec, Bytes encoded) {
+        return CommandScope.read(() -> codec.decode(encoded));
+    }
+
+    static <T> T earlierCommand(Codec<T> codec, Bytes encoded) {
+        return CommandScope.read(() -> codec.decodeEarlier(encoded));
     }
 
     /** Lenient and with the usual modules, as in Spring Boot 3, and with names of its own. */

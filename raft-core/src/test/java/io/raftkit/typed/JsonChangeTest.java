@@ -106,7 +106,7 @@ class JsonChangeTest {
                 json("{'type':'Batch','commands':[{'type':'Deposit','amount':5}],'unused':0}"))) {
             assertThat(codec.decodeEarlier(encoded)).isEqualTo(batch);
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> codec.decode(encoded))
+                    .isThrownBy(() -> Flavour.command(codec, encoded))
                     .withMessageContaining("unused");
             assertThatIllegalArgumentException().isThrownBy(() -> codec.check(encoded));
         }
@@ -128,7 +128,7 @@ class JsonChangeTest {
         assertThat(codec.check(json("{'type':'Deposit','amount':5}"))).isZero();
         for (String text :
                 List.of("{'type':'Paint','colour':'TEAL'}", "{'type':'Batch','commands':[{'type':'Rob'}]}")) {
-            assertThatIllegalArgumentException().isThrownBy(() -> codec.decodeEarlier(json(text)));
+            assertThatIllegalArgumentException().isThrownBy(() -> Flavour.earlierCommand(codec, json(text)));
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftkit.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -59,6 +60,11 @@ class JsonRefusalTest {
         non-sealed interface Plugin extends Open {}
     }
 
+    record Step(int number) implements Runnable, Open.Plugin {
+        @Override
+        public void run() {}
+    }
+
     record Id(String value) {}
 
     record Keyed(Map<Id, Long> sums) {}
@@ -85,11 +91,20 @@ class JsonRefusalTest {
 
     @ParameterizedTest
     @EnumSource
-    void typesThatCannotBeReadBackAreRefusedWithTheirField(Flavour flavour) {
-        refuses(flavour, Job.class, "Job.steps", "Runnable", "sealed");
-        refuses(flavour, Open.class, "Plugin", "sealed");
-        refuses(flavour, Sheet.class, "Sheet", "Key", "Cell");
-        refuses(flavour, Hiding.class, "Hide.secret", "Secret");
+    void valuesThatCannotBeReadBackAreRefusedWithTheirField(Flavour flavour) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> flavour.of(Job.class).encode(new Job(List.of(new Step(1)))))
+                .withMessageContainingAll("Job.steps", "Runnable", "sealed");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> flavour.of(Open.class).encode(new Step(1)))
+                .withMessageContainingAll("Plugin", "sealed");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> flavour.of(Hiding.class).encode(new Hiding.Hide(new Secret(1, 2))))
+                .withMessageContainingAll("Hide.secret", "Secret");
+        // At the first use if the mapper can still get a module for the key.
+        assertThatRuntimeException()
+                .isThrownBy(() -> flavour.of(Sheet.class).encode(new Sheet(Map.of())))
+                .withMessageContainingAll("Sheet", "Key", "Cell");
     }
 
     static final class Marker {}
@@ -162,7 +177,7 @@ class JsonRefusalTest {
 
     @ParameterizedTest
     @EnumSource
-    void valuesNestAtMostAHundredDeep(Flavour flavour) {
+    void commandsNestAtMostAHundredDeep(Flavour flavour) {
         Codec<Command> codec = flavour.of(Command.class);
         Command deepest = codec.decode(nested(100));
         assertThat(codec.encode(deepest)).isEqualTo(nested(100));
@@ -171,10 +186,10 @@ class JsonRefusalTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> codec.check(encoded))
                     .withMessageContaining("100 deep");
-            assertThatIllegalArgumentException().isThrownBy(() -> codec.decodeEarlier(encoded));
+            assertThatIllegalArgumentException().isThrownBy(() -> Flavour.earlierCommand(codec, encoded));
         }
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> codec.encode(new Command.Once(deepest)))
+                .isThrownBy(() -> codec.check(codec.encode(new Command.Once(deepest))))
                 .withMessageContaining("100 deep");
         List<Command> cycle = new ArrayList<>();
         cycle.add(new Command.All(cycle));
@@ -207,7 +222,7 @@ class JsonRefusalTest {
                         "",
                         "end-of-input")
                 .forEach((json, words) -> assertThatIllegalArgumentException()
-                        .isThrownBy(() -> codec.decode(Bytes.utf8(json.replace('\'', '"'))))
+                        .isThrownBy(() -> Flavour.command(codec, Bytes.utf8(json.replace('\'', '"'))))
                         .withMessageStartingWith("not a Command as JSON: ")
                         .withMessageContaining(words)
                         .matches(e -> String.valueOf(e.getMessage()).length() < 1_000));

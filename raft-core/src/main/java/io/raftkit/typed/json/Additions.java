@@ -33,10 +33,17 @@ import org.jspecify.annotations.Nullable;
  * @param optionals whether it has no format for optionals
  * @param zones whether to write and keep offsets and zones, which Jackson's own formats replace by UTC
  * @param types the additions for the types of one codec
+ * @param isStrict whether the rules for commands replace the mapper's own leniency
  */
-record Additions(List<Scalar<?>> values, List<Scalar<?>> keys, boolean optionals, boolean zones, Findings types) {
+record Additions(
+        List<Scalar<?>> values,
+        List<Scalar<?>> keys,
+        boolean optionals,
+        boolean zones,
+        Findings types,
+        boolean isStrict) {
     /** For the standard mapper. */
-    static final Additions ALL = new Additions(Scalar.ALL, Scalar.ALL, true, false, Findings.NONE);
+    static final Additions ALL = new Additions(Scalar.ALL, Scalar.ALL, true, false, Findings.NONE, true);
 
     private static final List<Class<? extends Annotation>> EXPLICIT = List.of(
             JsonProperty.class,
@@ -60,7 +67,7 @@ record Additions(List<Scalar<?>> values, List<Scalar<?>> keys, boolean optionals
         boolean optionals =
                 !readsBack(mapper, new Parameterized(Optional.class, List.of(String.class)), Optional.of("a"));
         boolean zones = readsIso(mapper, Scalar.ZONED) && readsIso(mapper, Scalar.OFFSET);
-        return new Additions(values, keys, optionals, zones, Findings.NONE);
+        return new Additions(values, keys, optionals, zones, Findings.NONE, true);
     }
 
     private static boolean readsBack(Mapper mapper, Type type, Object value) {
@@ -80,7 +87,11 @@ record Additions(List<Scalar<?>> values, List<Scalar<?>> keys, boolean optionals
     }
 
     Additions with(Findings found) {
-        return new Additions(values, keys, optionals, zones, found);
+        return new Additions(values, keys, optionals, zones, found, isStrict);
+    }
+
+    Additions lenient() {
+        return new Additions(values, keys, optionals, zones, types, false);
     }
 
     /** Whether to leave out a method such as {@code isEmpty()}: it belongs to no component, and has no annotation. */

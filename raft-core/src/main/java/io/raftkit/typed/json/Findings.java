@@ -1,6 +1,7 @@
 package io.raftkit.typed.json;
 
 import java.lang.reflect.Member;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -11,14 +12,20 @@ import java.util.Set;
  * @param getters methods of records that look like getters, but belong to no component
  * @param unwritableKeys keys of maps whose {@code toString()}, which the mapper would write, does not read back
  * @param hasNewFields whether a field has {@code Since}, and so may be missing
+ * @param unreadable the reasons for which fields or subtypes can be read only while they are unused
  */
 record Findings(
         Set<Class<?>> untagged,
         Set<Class<?>> subtypes,
         Set<Member> getters,
         Set<Class<?>> unwritableKeys,
-        boolean hasNewFields) {
-    static final Findings NONE = new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false);
+        boolean hasNewFields,
+        List<String> unreadable) {
+    static final Findings NONE = new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false, List.of());
+
+    Findings withoutGetters() {
+        return new Findings(untagged, subtypes, Set.of(), unwritableKeys, hasNewFields, unreadable);
+    }
 
     static IllegalArgumentException unwritable(Object key) {
         return new IllegalArgumentException(

@@ -56,19 +56,25 @@ public final class Jackson2Mapper extends Mapper {
     }
 
     @Override
+    boolean isMutable() {
+        return true;
+    }
+
+    @Override
     Mapper copy() {
         return new Jackson2Mapper(new Copy(json));
     }
 
     @Override
     Mapper with(Additions additions) {
-        ObjectMapper copy = new Copy(json)
-                .registerModule(new Jackson2Module(additions, json.getDeserializationConfig()))
-                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                .disable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-                .disable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+        ObjectMapper copy =
+                new Copy(json).registerModule(new Jackson2Module(additions, json.getDeserializationConfig()));
+        if (additions.isStrict()) {
+            copy.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
+                    .disable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+                    .disable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+        }
         copy.registerSubtypes(additions.types().subtypes());
         if (additions.types().hasNewFields()) {
             copy.disable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
@@ -137,9 +143,11 @@ public final class Jackson2Mapper extends Mapper {
 
     @Override
     @Nullable
-    Object read(Type type, Bytes encoded, Reading reading) throws JsonFailure {
+    Object readWhole(Type type, Bytes encoded) throws JsonFailure {
         try {
-            ObjectReader reader = json.readerFor(json.constructType(type)).withAttribute(Reading.class, reading);
+            // Set on the mapper, it would also apply to the part that a deserializer reads.
+            ObjectReader reader =
+                    json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
             return isText(encoded) ? reader.readValue(encoded.toUtf8()) : reader.readValue(encoded.asInputStream());
         } catch (IOException | RuntimeException e) {
             throw failure(e);

@@ -61,7 +61,9 @@ final class Jackson2Module extends SimpleModule {
             Jackson2Optionals.addTo(context);
         }
         context.insertAnnotationIntrospector(new Rules());
-        context.addDeserializationProblemHandler(new UnknownFields());
+        if (additions.isStrict()) {
+            context.addDeserializationProblemHandler(new UnknownFields());
+        }
     }
 
     private <T> void addValues(Scalar<T> scalar) {
@@ -135,7 +137,9 @@ final class Jackson2Module extends SimpleModule {
         @Override
         public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(
                 MapperConfig<?> config, Annotated annotated) {
-            return Reading.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated));
+            return additions.isStrict()
+                    ? Reading.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated))
+                    : null;
         }
 
         @Override
@@ -176,7 +180,11 @@ final class Jackson2Module extends SimpleModule {
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser in, JsonDeserializer<?> reader, Object owner, String name)
                 throws IOException {
-            ((Reading) context.getAttribute(Reading.class)).unknown(owner, name, in.hasToken(JsonToken.VALUE_NULL));
+            Reading reading = Reading.current();
+            if (reading == null) {
+                return false;
+            }
+            reading.unknown(owner, name, in.hasToken(JsonToken.VALUE_NULL));
             in.skipChildren();
             return true;
         }
@@ -206,8 +214,7 @@ final class Jackson2Module extends SimpleModule {
                     : new KeyDeserializer() {
                         @Override
                         public Object deserializeKey(String key, DeserializationContext context) throws IOException {
-                            return versions.note(
-                                    context.getAttribute(Reading.class), reader.deserializeKey(key, context));
+                            return versions.note(reader.deserializeKey(key, context));
                         }
                     };
         }
@@ -251,18 +258,19 @@ final class Jackson2Module extends SimpleModule {
 
         @Override
         public Object deserialize(JsonParser in, DeserializationContext context) throws IOException {
-            return versions.note(context.getAttribute(Reading.class), super.deserialize(in, context));
+            return versions.note(super.deserialize(in, context));
         }
 
         @Override
         public Object deserializeWithType(JsonParser in, DeserializationContext context, TypeDeserializer tags)
                 throws IOException {
-            return versions.note(context.getAttribute(Reading.class), super.deserializeWithType(in, context, tags));
+            return versions.note(super.deserializeWithType(in, context, tags));
         }
 
         @Override
         public Object getNullValue(DeserializationContext context) throws JsonMappingException {
-            return versions.note(isField ? context.getAttribute(Reading.class) : null, super.getNullValue(context));
+            Object value = super.getNullValue(context);
+            return isField ? versions.note(value) : value;
         }
 
         @Override

@@ -82,6 +82,11 @@ public final class Jackson3Mapper extends Mapper {
     }
 
     @Override
+    boolean isMutable() {
+        return false;
+    }
+
+    @Override
     Mapper copy() {
         return this; // immutable
     }
@@ -91,12 +96,13 @@ public final class Jackson3Mapper extends Mapper {
         MapperBuilder<?, ?> copy = origin.rebuild();
         copy.addModule(new Jackson3Module(additions, origin.deserializationConfig()))
                 .registerSubtypes(additions.types().subtypes())
-                .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-                .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
-                .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+                .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+        if (additions.isStrict()) {
+            copy.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    .enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
+                    .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
+                    .disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
+        }
         if (additions.types().hasNewFields()) {
             copy.disable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
                     .disable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
@@ -164,9 +170,11 @@ public final class Jackson3Mapper extends Mapper {
 
     @Override
     @Nullable
-    Object read(Type type, Bytes encoded, Reading reading) throws JsonFailure {
+    Object readWhole(Type type, Bytes encoded) throws JsonFailure {
         try {
-            ObjectReader reader = json.readerFor(json.constructType(type)).withAttribute(Reading.class, reading);
+            // Set on the mapper, it would also apply to the part that a deserializer reads.
+            ObjectReader reader =
+                    json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
             return isText(encoded) ? reader.readValue(encoded.toUtf8()) : reader.readValue(encoded.asInputStream());
         } catch (RuntimeException e) {
             throw failure(e);

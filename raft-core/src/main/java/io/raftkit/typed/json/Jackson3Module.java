@@ -62,7 +62,9 @@ final class Jackson3Module extends SimpleModule {
     public void setupModule(SetupContext context) {
         super.setupModule(context);
         context.insertAnnotationIntrospector(new Rules());
-        context.addHandler(new UnknownFields());
+        if (additions.isStrict()) {
+            context.addHandler(new UnknownFields());
+        }
     }
 
     private <T> void addValues(Scalar<T> scalar) {
@@ -133,7 +135,9 @@ final class Jackson3Module extends SimpleModule {
         @Override
         public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(
                 MapperConfig<?> config, Annotated annotated) {
-            return Reading.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated));
+            return additions.isStrict()
+                    ? Reading.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated))
+                    : null;
         }
 
         @Override
@@ -193,7 +197,11 @@ final class Jackson3Module extends SimpleModule {
         @Override
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser in, ValueDeserializer<?> reader, Object owner, String name) {
-            ((Reading) context.getAttribute(Reading.class)).unknown(owner, name, in.hasToken(JsonToken.VALUE_NULL));
+            Reading reading = Reading.current();
+            if (reading == null) {
+                return false;
+            }
+            reading.unknown(owner, name, in.hasToken(JsonToken.VALUE_NULL));
             in.skipChildren();
             return true;
         }
@@ -226,8 +234,7 @@ final class Jackson3Module extends SimpleModule {
                     : new KeyDeserializer() {
                         @Override
                         public Object deserializeKey(String key, DeserializationContext context) {
-                            return versions.note(
-                                    context.getAttribute(Reading.class), reader.deserializeKey(key, context));
+                            return versions.note(reader.deserializeKey(key, context));
                         }
                     };
         }
@@ -270,17 +277,18 @@ final class Jackson3Module extends SimpleModule {
 
         @Override
         public Object deserialize(JsonParser in, DeserializationContext context) {
-            return versions.note(context.getAttribute(Reading.class), super.deserialize(in, context));
+            return versions.note(super.deserialize(in, context));
         }
 
         @Override
         public Object deserializeWithType(JsonParser in, DeserializationContext context, TypeDeserializer tags) {
-            return versions.note(context.getAttribute(Reading.class), super.deserializeWithType(in, context, tags));
+            return versions.note(super.deserializeWithType(in, context, tags));
         }
 
         @Override
         public Object getNullValue(DeserializationContext context) {
-            return versions.note(isField ? context.getAttribute(Reading.class) : null, super.getNullValue(context));
+            Object value = super.getNullValue(context);
+            return isField ? versions.note(value) : value;
         }
 
         @Override

@@ -29,10 +29,13 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
         return false;
     }
 
+    /** Whether its owner can still configure it. */
+    abstract boolean isMutable();
+
     /** A copy with the same settings. */
     abstract Mapper copy();
 
-    /** A copy with the additions, which refuses unknown types and enum constants. */
+    /** A copy with the additions. If they are strict, it refuses unknown fields, types and enum constants. */
     abstract Mapper with(Additions additions);
 
     /** Writes a value by its declared type. */
@@ -41,8 +44,8 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     /** Reads a value exactly as the mapper is configured. */
     abstract @Nullable Object read(Type type, Bytes encoded) throws JsonFailure;
 
-    /** Reads a value. Only a mapper with additions consults {@code reading}. */
-    abstract @Nullable Object read(Type type, Bytes encoded, Reading reading) throws JsonFailure;
+    /** Reads a value that nothing may follow. A mapper with additions consults the current {@link Reading}. */
+    abstract @Nullable Object readWhole(Type type, Bytes encoded) throws JsonFailure;
 
     /**
      * Whether objects and arrays nest deeper than {@code limit}. Needs no stack for that.

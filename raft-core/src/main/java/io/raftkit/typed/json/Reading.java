@@ -1,20 +1,42 @@
 package io.raftkit.typed.json;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.raftkit.model.Bytes;
+import java.lang.reflect.Type;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The reading of one value: decides about unknown fields, and collects the application version that it needs. */
 final class Reading {
+    /** Not an attribute of Jackson's context: a deserializer that calls its mapper gets a new context. */
+    private static final ThreadLocal<@Nullable Reading> CURRENT = new ThreadLocal<>();
+
     private final Function<Class<?>, Set<String>> written;
     private final boolean ignoresUnknown;
     private int version;
+    private int ignored;
 
     /** {@code written} returns the names that the mapper without additions writes for a class. */
     Reading(Function<Class<?>, Set<String>> written, boolean ignoresUnknown) {
         this.written = written;
         this.ignoresUnknown = ignoresUnknown;
+    }
+
+    /** The reading on this thread; null if a serializer or an application calls the mapper by itself. */
+    static @Nullable Reading current() {
+        return CURRENT.get();
+    }
+
+    @Nullable
+    Object read(Mapper mapper, Type type, Bytes encoded) throws JsonFailure {
+        Reading outer = CURRENT.get();
+        CURRENT.set(this);
+        try {
+            return mapper.readWhole(type, encoded);
+        } finally {
+            CURRENT.set(outer);
+        }
     }
 
     /**
@@ -35,9 +57,18 @@ final class Reading {
      */
     void unknown(Object owner, String name, boolean isNull) {
         Class<?> type = JsonFailure.classOf(owner);
-        if (!ignoresUnknown && !isNull && !written.apply(type).contains(name)) {
+        if (isNull || written.apply(type).contains(name)) {
+            return;
+        }
+        ignored++;
+        if (!ignoresUnknown) {
             throw new IllegalArgumentException(type.getSimpleName() + " has no field \"" + name + "\"");
         }
+    }
+
+    /** How many unknown fields had a value. */
+    int ignored() {
+        return ignored;
     }
 
     void needs(int needed) {

@@ -5,6 +5,7 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +22,14 @@ import org.jspecify.annotations.Nullable;
  * must accept every type that the mapper reads without additions, even imprecisely: a log may have such commands.
  */
 final class TypeAnalysis {
-    private static final String UNUSED = ". If the field is always null or empty, exempt it by @JsonDeserialize";
+    /** Jackson cannot create a type. That does no harm while no value has it. */
+    static final class Unreadable extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private Unreadable(String place, String reason, @Nullable Throwable cause) {
+            super(describe(place, reason), cause);
+        }
+    }
 
     private final Additions additions;
     private final Set<String> visited = new HashSet<>();
@@ -29,6 +37,7 @@ final class TypeAnalysis {
     private final Set<Class<?>> subtypes = new LinkedHashSet<>();
     private final Set<Member> getters = new HashSet<>();
     private final Set<Class<?>> unwritableKeys = new HashSet<>();
+    private final List<String> unreadable = new ArrayList<>();
     private boolean hasNewFields;
 
     private TypeAnalysis(Additions additions) {
@@ -44,7 +53,12 @@ final class TypeAnalysis {
         TypeAnalysis analysis = new TypeAnalysis(additions);
         analysis.visit(root, root.raw().getSimpleName());
         return new Findings(
-                analysis.untagged, analysis.subtypes, analysis.getters, analysis.unwritableKeys, analysis.hasNewFields);
+                analysis.untagged,
+                analysis.subtypes,
+                analysis.getters,
+                analysis.unwritableKeys,
+                analysis.hasNewFields,
+                analysis.unreadable);
     }
 
     private void visit(Shape shape, String place) {
@@ -68,9 +82,16 @@ final class TypeAnalysis {
                 visitFields(shape);
             }
         } catch (JsonFailure e) {
-            IllegalArgumentException refusal = refusal(place, "is refused by Jackson: " + e.getMessage());
-            refusal.initCause(e.getCause());
-            throw refusal;
+            throw refusedByJackson(place, e);
+        }
+    }
+
+    /** Visits a field or subtype, which an application need not use. */
+    private void visitPart(Runnable visit) {
+        try {
+            visit.run();
+        } catch (Unreadable e) {
+            unreadable.add(String.valueOf(e.getMessage()));
         }
     }
 
@@ -125,7 +146,13 @@ final class TypeAnalysis {
             if (!known.contains(subtype)) {
                 subtypes.add(subtype);
             }
-            visitSubtype(shape.subtype(subtype), place, all, tag);
+            visitPart(() -> {
+                try {
+                    visitSubtype(shape.subtype(subtype), place, all, tag);
+                } catch (JsonFailure e) {
+                    throw refusedByJackson(place, e);
+                }
+            });
         }
     }
 
@@ -171,22 +198,31 @@ final class TypeAnalysis {
                     .filter(each -> !accessors.contains(each))
                     .forEach(getters::add);
         }
-        shape.fields().forEach((name, field) -> visit(field, raw.getSimpleName() + "." + name));
+        shape.fields().forEach((name, field) -> visitPart(() -> visit(field, raw.getSimpleName() + "." + name)));
+    }
+
+    private static IllegalArgumentException refusedByJackson(String place, JsonFailure failure) {
+        return new Unreadable(place, "is refused by Jackson: " + failure.getMessage(), failure.getCause());
     }
 
     private static IllegalArgumentException opaque(Shape shape, String place) {
-        return refusal(
+        return new Unreadable(
                 place,
                 "needs " + shape.raw().getName() + ", which Jackson cannot take apart and create again. Make it a"
-                        + " record, or give it getters and a @JsonCreator" + UNUSED);
+                        + " record, or give it getters and a @JsonCreator",
+                null);
     }
 
     private static IllegalArgumentException notSealed(Class<?> type, String place) {
-        return refusal(
-                place, "needs " + type.getName() + ", whose implementations are unknown. Make it sealed" + UNUSED);
+        return new Unreadable(
+                place, "needs " + type.getName() + ", whose implementations are unknown. Make it sealed", null);
     }
 
     private static IllegalArgumentException refusal(String place, String reason) {
-        return new IllegalArgumentException("JSON cannot be read back: " + place + " " + reason);
+        return new IllegalArgumentException(describe(place, reason));
+    }
+
+    private static String describe(String place, String reason) {
+        return "JSON cannot be read back: " + place + " " + reason;
     }
 }

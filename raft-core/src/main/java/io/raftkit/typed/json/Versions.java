@@ -94,9 +94,10 @@ record Versions(int type, Map<String, Integer> constants) {
         return type == 0 && constants.isEmpty();
     }
 
-    /** Tells the {@link Reading}, an attribute of Jackson's context, that a value has been read. */
-    <T extends @Nullable Object> T note(@Nullable Object reading, T value) {
-        if (reading instanceof Reading current) {
+    /** Tells the current {@link Reading} that a value has been read. */
+    <T extends @Nullable Object> T note(T value) {
+        Reading current = Reading.current();
+        if (current != null) {
             current.needs(type);
             if (value instanceof Enum<?> constant) {
                 current.needs(constants.getOrDefault(constant.name(), 0));

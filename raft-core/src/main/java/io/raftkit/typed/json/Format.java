@@ -1,0 +1,193 @@
+package io.raftkit.typed.json;
+
+import io.raftkit.model.Bytes;
+import java.lang.reflect.Type;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Writes and reads one type with a copy of a mapper, as that is configured now, and {@link Additions}. */
+final class Format<T> {
+    /** Levels of objects and arrays. Part of the format: all nodes must accept the same commands. */
+    private static final int MAX_DEPTH = 100;
+
+    /** Enough for the 1,000 levels that Jackson accepts, each of which takes about 1 KB. */
+    private static final long DEEP_STACK_BYTES = 16 << 20;
+
+    private static final String TOO_DEEP = "objects and arrays are nested more than " + MAX_DEPTH + " deep";
+
+    private final Type type;
+    private final String name;
+    private final Mapper legacy;
+    private final Mapper mapper;
+    private final boolean isStrict;
+    private final List<String> unreadable;
+
+    /** Also writes the methods of records that look like getters; null if there are none. */
+    private final @Nullable Mapper withGetters;
+
+    private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
+
+    /** A value, the application version that it needs, and the number of its fields that were ignored. */
+    record Read<T>(T value, int version, int ignored) {}
+
+    Format(Type type, Mapper legacy, Additions additions) {
+        this.type = type;
+        this.legacy = legacy;
+        Shape root = legacy.with(additions).shape(type);
+        this.name = root.raw().getSimpleName();
+        Findings found = TypeAnalysis.of(root, additions);
+        this.mapper = legacy.with(additions.with(found));
+        this.withGetters = found.getters().isEmpty() ? null : legacy.with(additions.with(found.withoutGetters()));
+        this.isStrict = additions.isStrict();
+        this.unreadable = found.unreadable();
+        // Only now do all subtypes have names, which may collide.
+        if (!TypeAnalysis.of(mapper.shape(type), additions).untagged().isEmpty()) {
+            throw new IllegalArgumentException("JSON cannot be read back: " + name + " contains a sealed type, and the"
+                    + " mapper cannot write the names of its subtypes. Enable MapperFeature.USE_ANNOTATIONS");
+        }
+    }
+
+    Bytes encode(T value) {
+        if (value == null) {
+            throw new IllegalArgumentException("a " + name + " must not be null");
+        }
+        Bytes plain = write(mapper, value);
+        Bytes encoded = withGetters == null ? plain : withNeededGetters(withGetters, value, plain);
+        if (!unreadable.isEmpty() && readOrNull(encoded) == null) {
+            throw unwritable(String.join(". ", unreadable), null);
+        }
+        return encoded;
+    }
+
+    private Bytes write(Mapper writer, T value) {
+        try {
+            Bytes encoded = writer.write(type, value);
+            // Without a limit of depth, this still finds what exceeds Jackson's own limits.
+            if (isStrict ? isTooDeep(encoded) : mapper.isDeeperThan(Integer.MAX_VALUE, encoded)) {
+                throw unwritable(TOO_DEEP, null);
+            }
+            return encoded;
+        } catch (JsonFailure e) {
+            throw e.depth() > MAX_DEPTH ? unwritable(TOO_DEEP, null) : unwritable(e.getMessage(), e.getCause());
+        }
+    }
+
+    /**
+     * A method such as {@code isEmpty()} carries nothing, and may throw. But a creator, a deserializer or the name of a
+     * subtype may depend on a getter, which only reading the value back shows.
+     */
+    private Bytes withNeededGetters(Mapper writer, T value, Bytes plain) {
+        T fromPlain = readOrNull(plain);
+        if (value.equals(fromPlain)) {
+            return plain;
+        }
+        Bytes full = writeOrNull(writer, value);
+        // Arrays and many classes are never equal, so what they write is compared too.
+        if (full == null || full.equals(writeOrNull(writer, fromPlain))) {
+            return plain;
+        }
+        T fromFull = readOrNull(full);
+        return value.equals(fromFull) || full.equals(writeOrNull(writer, fromFull)) ? full : plain;
+    }
+
+    private @Nullable Bytes writeOrNull(Mapper writer, @Nullable T value) {
+        try {
+            return value == null ? null : write(writer, value);
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private @Nullable T readOrNull(Bytes encoded) {
+        try {
+            return read(encoded, false).value();
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    Read<T> read(Bytes encoded, boolean ignoresUnknown) {
+        return isStrict ? readHere(encoded, ignoresUnknown) : withEnoughStack(encoded, () -> readHere(encoded, false));
+    }
+
+    private Read<T> readHere(Bytes encoded, boolean ignoresUnknown) {
+        try {
+            if (isStrict && isTooDeep(encoded)) {
+                throw unreadable(
+                        TOO_DEEP + ". For deeper commands, use Codec.of(json::encode, json::decodeLegacy)", null);
+            }
+            Reading reading = new Reading(this::writtenNames, ignoresUnknown);
+            T value = present(reading.read(mapper, type, encoded));
+            return new Read<>(value, reading.version(), reading.ignored());
+        } catch (JsonFailure e) {
+            throw unreadable(e.getMessage(), e.getCause());
+        }
+    }
+
+    /** Not from the analysis, which misses classes behind deserializers and tags with the names of classes. */
+    private Set<String> writtenNames(Class<?> owner) {
+        return written.computeIfAbsent(owner, each -> legacy.shape(each).writtenNames());
+    }
+
+    /** Reads by the given mapper itself, without additions. */
+    T decodeLegacy(Bytes encoded) {
+        return withEnoughStack(encoded, () -> readLegacy(encoded));
+    }
+
+    /** The stack of a thread may be too small for Jackson's limit of depth, so a deep value gets a larger one. */
+    private <R> R withEnoughStack(Bytes encoded, Supplier<R> read) {
+        try {
+            if (!isTooDeep(encoded)) {
+                return read.get();
+            }
+        } catch (JsonFailure e) {
+            // Not deep before the error. The mapper decides: it may accept garbage after the value.
+            return read.get();
+        }
+        try {
+            return CompletableFuture.supplyAsync(
+                            read, task -> new Thread(null, task, "raftkit-deep-json", DEEP_STACK_BYTES).start())
+                    .join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private T readLegacy(Bytes encoded) {
+        try {
+            return present(legacy.read(type, encoded));
+        } catch (JsonFailure e) {
+            throw unreadable(e.getMessage(), e.getCause());
+        }
+    }
+
+    private boolean isTooDeep(Bytes encoded) throws JsonFailure {
+        // Each level takes at least a byte.
+        return encoded.length() > MAX_DEPTH && mapper.isDeeperThan(MAX_DEPTH, encoded);
+    }
+
+    @SuppressWarnings("unchecked") // the mapper has read it as the type
+    private T present(@Nullable Object value) {
+        if (value == null) {
+            throw unreadable("null", null);
+        }
+        return (T) value;
+    }
+
+    private IllegalArgumentException unreadable(@Nullable String reason, @Nullable Throwable cause) {
+        return new IllegalArgumentException("not a " + name + " as JSON: " + reason, cause);
+    }
+
+    private IllegalArgumentException unwritable(@Nullable String reason, @Nullable Throwable cause) {
+        return new IllegalArgumentException("a " + name + " cannot be written as JSON: " + reason, cause);
+    }
+}

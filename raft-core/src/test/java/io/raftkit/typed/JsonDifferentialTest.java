@@ -1,0 +1,281 @@
+package io.raftkit.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.raftkit.model.Bytes;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.util.Currency;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What plain Jackson reads back equal, the codec does too, as a value and as a command. It also reads Jackson's bytes. */
+class JsonDifferentialTest {
+    record InEuro(@JsonIgnore long cents) {
+        @JsonCreator
+        static InEuro of(@JsonProperty("euro") double amount) {
+            return new InEuro(Math.round(amount * 100));
+        }
+
+        public double getEuro() {
+            return cents / 100.0;
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXISTING_PROPERTY, property = "kind")
+    @JsonSubTypes(@JsonSubTypes.Type(value = Deposit.class, name = "deposit"))
+    interface Tagged {
+        String getKind();
+    }
+
+    record Deposit(long cents) implements Tagged {
+        @Override
+        public String getKind() {
+            return "deposit";
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
+    @JsonSubTypes({@JsonSubTypes.Type(Circle.class), @JsonSubTypes.Type(Square.class)})
+    interface Figure {}
+
+    record Circle(int radius) implements Figure {}
+
+    record Square(int side) implements Figure {}
+
+    record Subtypes(
+            Tagged tagged,
+            List<Figure> deduced,
+
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+            @JsonSubTypes(@JsonSubTypes.Type(Point.class))
+            Object wrapped) {}
+
+    record External(
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXTERNAL_PROPERTY, property = "is")
+            @JsonSubTypes(@JsonSubTypes.Type(Point.class))
+            Object value) {}
+
+    record Point(int x, int y) {}
+
+    @JsonDeserialize(using = MoneyReader.class)
+    record Money(long cents) {}
+
+    static final class MoneyReader extends JsonDeserializer<Money> {
+        @Override
+        public Money deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            JsonNode tree = in.getCodec().readTree(in);
+            return new Money(tree.get("cents").asLong());
+        }
+    }
+
+    static final class PointReader extends JsonDeserializer<Point> {
+        @Override
+        public Point deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return in.readValueAs(Point.class);
+        }
+    }
+
+    record Deserializers(
+            Money money,
+            @JsonDeserialize(using = PointReader.class) Point point,
+            @JsonSerialize(using = ToStringSerializer.class) long last) {}
+
+    record Delegating(long cents) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        static Delegating of(Map<String, Long> fields) {
+            return new Delegating(fields.getOrDefault("twice", 0L) / 2);
+        }
+
+        public long getTwice() {
+            return 2 * cents;
+        }
+    }
+
+    record Id(@JsonValue String text) {
+        @JsonCreator
+        Id {}
+    }
+
+    record Keyed(Id id, Map<Id, Long> sums) {}
+
+    @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    @JsonPropertyOrder(alphabetic = true)
+    record Named(
+            String firstName,
+            @JsonProperty("n") @JsonAlias("count") int number,
+            int unset) {}
+
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Derived(List<String> items) {
+        public boolean isEmpty() {
+            return items.isEmpty();
+        }
+    }
+
+    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+    record AsArray(
+            int first,
+            @JsonFormat(shape = JsonFormat.Shape.STRING) long second) {}
+
+    record Unwrapped(
+            String name, @JsonUnwrapped(prefix = "at_") Point point) {}
+
+    record Any(String name, @JsonAnySetter @JsonAnyGetter Map<String, Object> rest) {}
+
+    record Unused(long cents, List<Runnable> steps, JsonRefusalTest.@Nullable Secret secret) {}
+
+    record Scalars(
+            UUID id, URI uri, Locale locale, Currency currency, BigDecimal sum, BigInteger big, char c, double d) {}
+
+    record Containers(
+            SortedSet<String> sorted, EnumSet<DayOfWeek> days, Map<UUID, List<Set<Long>>> nested, Object any) {}
+
+    record Times(Instant at, Duration took, LocalDateTime local, OffsetDateTime utc, Period period, ZoneId zone) {}
+
+    record Formatted(@JsonFormat(pattern = "dd.MM.yyyy") LocalDate day, Optional<YearMonth> month, OptionalInt none) {}
+
+    static Stream<Object> values() {
+        UUID id = new UUID(1, 2);
+        return Stream.of(
+                new InEuro(250),
+                new Subtypes(new Deposit(250), List.of(new Circle(1), new Square(2)), new Point(1, 2)),
+                new External(new Point(1, 2)),
+                new Deserializers(new Money(250), new Point(1, 2), 3),
+                new Delegating(250),
+                new Keyed(new Id("a"), Map.of(new Id("b"), 1L)),
+                new Named("ä", 3, 0),
+                new Derived(List.of("a")),
+                new AsArray(1, 2),
+                new Unwrapped("a", new Point(1, 2)),
+                new Any("a", Map.of("more", 1)),
+                new Unused(250, List.of(), null),
+                new Scalars(
+                        id,
+                        URI.create("a:b"),
+                        Locale.GERMANY,
+                        Currency.getInstance("EUR"),
+                        new BigDecimal("1.50"),
+                        BigInteger.TEN.pow(30),
+                        'ä',
+                        Double.NaN),
+                new Containers(
+                        new TreeSet<>(Set.of("b", "a")),
+                        EnumSet.of(DayOfWeek.MONDAY),
+                        Map.of(id, List.of(Set.of(1L))),
+                        Map.of("a", List.of(1, "b"))),
+                new Times(
+                        Instant.ofEpochSecond(1, 2),
+                        Duration.ofMillis(3),
+                        LocalDateTime.of(2020, 1, 2, 3, 4),
+                        OffsetDateTime.parse("2020-01-02T03:04Z"),
+                        Period.ofDays(5),
+                        ZoneId.of("Europe/Paris")),
+                new Formatted(LocalDate.of(2020, 1, 2), Optional.of(YearMonth.of(2020, 1)), OptionalInt.empty()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("values")
+    void codecReadsBackWhatJacksonDoes(Object value) {
+        assertThat(compare(value.getClass(), value))
+                .as("mappers that read the value back")
+                .isPositive();
+    }
+
+    private static <T> int compare(Class<T> type, Object value) {
+        ObjectMapper plain = new ObjectMapper();
+        ObjectMapper spring = Flavour.springMapper();
+        ObjectMapper wrapping = Flavour.springMapper()
+                .enable(SerializationFeature.WRAP_ROOT_VALUE, SerializationFeature.INDENT_OUTPUT)
+                .enable(DeserializationFeature.UNWRAP_ROOT_VALUE);
+        T typed = type.cast(value);
+        return compare(JsonCodec.of(type), typed, byJackson2(plain, value))
+                + compare(JsonCodec.of(type, plain), typed, byJackson2(plain, value))
+                + compare(JsonCodec.of(type, spring), typed, byJackson2(spring, value))
+                + compare(JsonCodec.of(type, wrapping), typed, byJackson2(wrapping, value))
+                + compare(Flavour.JACKSON_3_PLAIN_MAPPER.of(type), typed, byJackson3(value));
+    }
+
+    private static <T> int compare(Codec<T> codec, T value, @Nullable Bytes ofJackson) {
+        if (ofJackson == null) {
+            return 0;
+        }
+        for (Bytes encoded : List.of(codec.encode(value), ofJackson)) {
+            assertThat(codec.decode(encoded)).as(encoded::toUtf8).isEqualTo(value);
+            assertThat(codec.decodeLegacy(encoded)).as(encoded::toUtf8).isEqualTo(value);
+            assertThat(Flavour.command(codec, encoded)).as(encoded::toUtf8).isEqualTo(value);
+        }
+        return 1;
+    }
+
+    /** Null unless the mapper reads the value back. */
+    private static @Nullable Bytes byJackson2(ObjectMapper mapper, Object value) {
+        try {
+            byte[] json = mapper.writeValueAsBytes(value);
+            return mapper.readValue(json, value.getClass()).equals(value) ? Bytes.wrap(json) : null;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    private static @Nullable Bytes byJackson3(Object value) {
+        try {
+            byte[] json = JsonMapper.shared().writeValueAsBytes(value);
+            return JsonMapper.shared().readValue(json, value.getClass()).equals(value) ? Bytes.wrap(json) : null;
+        } catch (JacksonException e) {
+            return null;
+        }
+    }
+}
