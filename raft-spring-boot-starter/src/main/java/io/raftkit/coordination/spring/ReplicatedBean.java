@@ -8,6 +8,7 @@ import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,11 @@ final class ReplicatedBean {
      * application, that guess was wrong, and the node stops instead of dropping them.
      */
     record Vacancy(String problem) implements StateMachine {
+        @Override
+        public OptionalInt check(Bytes command) {
+            throw new IllegalArgumentException(problem);
+        }
+
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
             throw refusal();

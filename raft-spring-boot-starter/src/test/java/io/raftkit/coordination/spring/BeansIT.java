@@ -199,7 +199,7 @@ class BeansIT {
                 .set("inMemory", "true")
                 .stateMachine(machine)
                 .start();
-        return server::close;
+        return () -> server.close();
     }
 
     @Test
@@ -222,6 +222,15 @@ class BeansIT {
     }
 
     @Test
+    void commandForBeansThatAreLeftAloneIsRefused() {
+        var context = applications.start(TwoBeans.class, "in-memory=true", "settings.application-version=2");
+
+        assertThatThrownBy(() -> note(context, "a")).hasMessageContaining("none of them is @Primary");
+        assertThat(context.getBean(Coordination.class).server().node().failure())
+                .isEmpty();
+    }
+
+    @Test
     void severalBeansAreLeftAlone() {
         var context = applications.start(TwoBeans.class, "in-memory=true");
 
@@ -232,7 +241,9 @@ class BeansIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void secondBeanDoesNotDropTheStateOfTheFirst(boolean hasSnapshot) {
-        String[] properties = {"id=n1", "members=n1=" + address(), "directory=" + directory};
+        String[] properties = {
+            "id=n1", "members=n1=" + address(), "directory=" + directory, "settings.application-version=2"
+        };
         try (var first = applications.start(Host.class, properties)) {
             assertThat(note(first, "a")).isEqualTo("a");
             if (hasSnapshot) {

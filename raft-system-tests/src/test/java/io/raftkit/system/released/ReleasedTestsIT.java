@@ -27,8 +27,9 @@ class ReleasedTestsIT {
     private static final Path CORRECTED = Path.of("released/corrected.txt");
 
     /** Tests of the release's own files and fixtures, which would not touch this build. */
-    private static final Pattern OF_THE_CHECKOUT = Pattern.compile(
-            "\\.system\\.(structure|manual|consumers|planted|released)\\.|\\.(Licences|Launcher|LeakRecorder)(IT|Test)");
+    private static final Pattern OF_THE_CHECKOUT =
+            Pattern.compile("\\.system\\.(structure|manual|consumers|planted|released)\\."
+                    + "|\\.(Licences|Launcher|LeakRecorder)(IT|Test)");
 
     private static final Pattern PASSED = Pattern.compile("\\d+ tests successful");
 
