@@ -85,7 +85,13 @@ class JsonValuesTest {
             assertThat(codec.decode(stored)).isEqualTo(ACCOUNT);
             assertThat(Flavour.command(codec, stored)).isEqualTo(ACCOUNT);
         }
-        assertThat(Flavour.earlierCommand(codec, WITH_MEMO)).isEqualTo(ACCOUNT);
+        for (Bytes stored : List.of(WITH_MEMO, json(WITH_MEMO.toUtf8().replace("totalCents", "total_cents")))) {
+            assertThat(codec.decode(stored)).isEqualTo(ACCOUNT);
+            assertThat(Flavour.earlierCommand(codec, stored)).isEqualTo(ACCOUNT);
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> codec.check(stored))
+                    .withMessageContaining("memo");
+        }
         assertThatIllegalArgumentException().isThrownBy(() -> codec.check(json("{'pay_day':'NEVER'}")));
     }
 

@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +35,8 @@ final class Format<T> {
 
     private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
 
-    /** A value, the application version that it needs, and the number of its fields that were ignored. */
-    record Read<T>(T value, int version, int ignored) {}
+    /** A value, and the application version that it needs. */
+    record Read<T>(T value, int version) {}
 
     Format(Type type, Mapper legacy, Additions additions) {
         this.type = type;
@@ -113,18 +115,33 @@ final class Format<T> {
     }
 
     Read<T> read(Bytes encoded, boolean ignoresUnknown) {
-        return isStrict ? readHere(encoded, ignoresUnknown) : withEnoughStack(encoded, () -> readHere(encoded, false));
+        Supplier<Read<T>> read = () -> readHere(encoded, (owner, field) -> ignoresUnknown);
+        return isStrict ? read.get() : withEnoughStack(encoded, read);
     }
 
-    private Read<T> readHere(Bytes encoded, boolean ignoresUnknown) {
+    /** Whether the JSON has a field that only the other format knows. */
+    boolean findsFieldOf(Format<T> other, Bytes encoded) {
+        AtomicBoolean isFound = new AtomicBoolean();
+        try {
+            var unused = readHere(encoded, (owner, field) -> {
+                isFound.set(other.writtenNames(owner).contains(field));
+                return !isFound.get();
+            });
+            return false;
+        } catch (IllegalArgumentException e) {
+            return isFound.get();
+        }
+    }
+
+    private Read<T> readHere(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
         try {
             if (isStrict && isTooDeep(encoded)) {
                 throw unreadable(
                         TOO_DEEP + ". For deeper commands, use Codec.of(json::encode, json::decodeLegacy)", null);
             }
-            Reading reading = new Reading(this::writtenNames, ignoresUnknown);
+            Reading reading = new Reading(this::writtenNames, ignores);
             T value = present(reading.read(mapper, type, encoded));
-            return new Read<>(value, reading.version(), reading.ignored());
+            return new Read<>(value, reading.version());
         } catch (JsonFailure e) {
             throw unreadable(e.getMessage(), e.getCause());
         }

@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.json.Format.Read;
 import java.lang.reflect.Type;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   format     mapper                                       for
  *   strict     as at the first use, with additions          everything
- *   initial    as at the codec's creation, with additions   reading what 0.3.0 wrote, which ignored later settings
  *   lenient    like strict, but with its own leniency       all but commands
  *   legacy     the given one itself                         all but commands; alone for those below feature level 2
  * </pre>
@@ -22,7 +22,9 @@ public final class MappedCodec<T> implements Codec<T> {
     private final Type type;
     private final Mapper mapper;
     private final Supplier<Additions> additions;
-    private final @Nullable Format<T> initial;
+
+    /** Has the mapper as it was at the codec's creation. It reads what 0.3.0 wrote, which ignored later settings. */
+    private final @Nullable MappedCodec<T> initial;
 
     // Threads that race create equal ones.
     private volatile @Nullable Format<T> strict;
@@ -36,9 +38,9 @@ public final class MappedCodec<T> implements Codec<T> {
         this.initial = mayChange ? initial(type, mapper.copy(), additions.get()) : null;
     }
 
-    private static <T> @Nullable Format<T> initial(Type type, Mapper mapper, Additions additions) {
+    private static <T> @Nullable MappedCodec<T> initial(Type type, Mapper mapper, Additions additions) {
         try {
-            return new Format<>(type, mapper, additions);
+            return new MappedCodec<>(type, mapper, () -> additions, false);
         } catch (TypeAnalysis.Unreadable e) {
             return null; // a module for the type may still be registered
         }
@@ -84,40 +86,45 @@ public final class MappedCodec<T> implements Codec<T> {
 
     @Override
     public T decode(Bytes encoded) {
-        return decode(encoded, false);
+        return read(encoded, codec -> codec.readValue(encoded, false)).value();
     }
 
     @Override
     public T decodeEarlier(Bytes encoded) {
-        return decode(encoded, true);
-    }
-
-    private T decode(Bytes encoded, boolean ignoresUnknown) {
-        if (CommandScope.isEntered()) {
-            return readStrictly(encoded, ignoresUnknown).value();
-        }
-        return either(
-                () -> readStrictly(encoded, ignoresUnknown).value(),
-                () -> either(() -> lenient().read(encoded, false).value(), () -> decodeLegacy(encoded)));
+        return read(encoded, codec -> codec.readValue(encoded, true)).value();
     }
 
     @Override
     public int check(Bytes encoded) {
-        return readStrictly(encoded, false).version();
+        return read(encoded, codec -> codec.strict().read(encoded, false)).version();
     }
 
-    private Read<T> readStrictly(Bytes encoded, boolean ignoresUnknown) {
-        Format<T> other = initial;
+    /** Reads by this codec or the initial one. One that has other names than the JSON would lose those fields. */
+    private Read<T> read(Bytes encoded, Function<MappedCodec<T>, Read<T>> reader) {
+        MappedCodec<T> other = initial;
         if (other == null) {
+            return reader.apply(this);
+        }
+        try {
+            return either(
+                    () -> strict().read(encoded, false), () -> other.strict().read(encoded, false));
+        } catch (IllegalArgumentException notExact) {
+            if (other.strict().findsFieldOf(strict(), encoded)) {
+                return reader.apply(this);
+            }
+            return strict().findsFieldOf(other.strict(), encoded)
+                    ? reader.apply(other)
+                    : either(() -> reader.apply(this), () -> reader.apply(other));
+        }
+    }
+
+    private Read<T> readValue(Bytes encoded, boolean ignoresUnknown) {
+        if (CommandScope.isEntered()) {
             return strict().read(encoded, ignoresUnknown);
         }
-        Read<T> first = either(() -> strict().read(encoded, ignoresUnknown), () -> other.read(encoded, ignoresUnknown));
-        if (first.ignored() == 0) {
-            return first;
-        }
-        // The fields may be unknown only because the mapper has got other names since.
-        Read<T> second = either(() -> other.read(encoded, true), () -> first);
-        return second.ignored() < first.ignored() ? second : first;
+        return either(
+                () -> strict().read(encoded, ignoresUnknown),
+                () -> either(() -> lenient().read(encoded, false), () -> new Read<>(decodeLegacy(encoded), 0)));
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.raftkit.model.Bytes;
 import java.lang.reflect.Type;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +14,13 @@ final class Reading {
     private static final ThreadLocal<@Nullable Reading> CURRENT = new ThreadLocal<>();
 
     private final Function<Class<?>, Set<String>> written;
-    private final boolean ignoresUnknown;
+    private final BiPredicate<Class<?>, String> ignores;
     private int version;
-    private int ignored;
 
     /** {@code written} returns the names that the mapper without additions writes for a class. */
-    Reading(Function<Class<?>, Set<String>> written, boolean ignoresUnknown) {
+    Reading(Function<Class<?>, Set<String>> written, BiPredicate<Class<?>, String> ignores) {
         this.written = written;
-        this.ignoresUnknown = ignoresUnknown;
+        this.ignores = ignores;
     }
 
     /** The reading on this thread; null if a serializer or an application calls the mapper by itself. */
@@ -60,15 +60,9 @@ final class Reading {
         if (isNull || written.apply(type).contains(name)) {
             return;
         }
-        ignored++;
-        if (!ignoresUnknown) {
+        if (!ignores.test(type, name)) {
             throw new IllegalArgumentException(type.getSimpleName() + " has no field \"" + name + "\"");
         }
-    }
-
-    /** How many unknown fields had a value. */
-    int ignored() {
-        return ignored;
     }
 
     void needs(int needed) {
