@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * with the next request.
  *
  * <p>One object is enough for a process. All methods may be called from any thread. The changes of one thread are
- * applied in the order of its calls. Futures complete, and map listeners run, on the thread that delivers answers:
+ * applied in the order of its calls, but see {@link ReplicatedMap#replace(String, Object, Object)}.
+ * Futures complete, and map listeners run, on the thread that delivers answers:
  * there, a blocking method throws {@link IllegalStateException}, and so do {@code get} and {@code join}.
  */
 public final class Coordination implements AutoCloseable {
@@ -347,11 +348,11 @@ public final class Coordination implements AutoCloseable {
         return propose(command, result -> Optional.empty(), decoder);
     }
 
-    /** Proposes a command, and then the one that {@code next} returns for its result, until there is none. */
+    /** Proposes a command, and then the one that {@code next} returns for its result, if any. */
     <T> CompletableFuture<T> propose(Bytes command, Function<Bytes, Optional<Bytes>> next, Function<Bytes, T> decoder) {
-        PendingChange<T> answer = new PendingChange<>(this::isOwnThread, next, decoder);
+        PendingChange<T> answer = new PendingChange<>(this::isOwnThread, decoder);
         connections.submit(
-                new Connections.Request(answer, command.length(), false, open -> answer.send(open, command)));
+                new Connections.Request(answer, command.length(), false, open -> answer.send(open, command, next)));
         return answer;
     }
 

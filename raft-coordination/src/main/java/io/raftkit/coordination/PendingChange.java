@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * true only if it has withdrawn the command.
  */
 final class PendingChange<T> extends RequestFuture<T> {
-    /** For the result of a command that had no effect, the command that takes its place. */
-    private final Function<Bytes, Optional<Bytes>> next;
-
     private final Function<Bytes, T> decoder;
 
     // Guarded by this object.
@@ -27,13 +24,13 @@ final class PendingChange<T> extends RequestFuture<T> {
     /** The session's future; null until it has taken the command. */
     private @Nullable CompletableFuture<Bytes> sent;
 
-    PendingChange(BooleanSupplier isOwnThread, Function<Bytes, Optional<Bytes>> next, Function<Bytes, T> decoder) {
+    PendingChange(BooleanSupplier isOwnThread, Function<Bytes, T> decoder) {
         super(isOwnThread);
-        this.next = next;
         this.decoder = decoder;
     }
 
-    void send(Connection open, Bytes command) {
+    /** Sends a command. If {@code next} returns another one for its result, that one takes its place. */
+    void send(Connection open, Bytes command, Function<Bytes, Optional<Bytes>> next) {
         synchronized (this) {
             if (isGivenUp) {
                 return;
@@ -46,15 +43,18 @@ final class PendingChange<T> extends RequestFuture<T> {
         }
         var unused = proposed.whenComplete((result, failure) -> {
             if (failure == null) {
-                Failures.passOn(this, () -> answered(open, result));
+                Failures.passOn(this, () -> answered(open, result, next));
             } else if (!isGivenUp()) {
                 completeExceptionally(Failures.cause(failure));
             }
         });
     }
 
-    private void answered(Connection open, Bytes result) {
-        next.apply(result).ifPresentOrElse(command -> send(open, command), () -> complete(decoder.apply(result)));
+    private void answered(Connection open, Bytes result, Function<Bytes, Optional<Bytes>> next) {
+        next.apply(result)
+                .ifPresentOrElse(
+                        command -> send(open, command, last -> Optional.empty()),
+                        () -> complete(decoder.apply(result)));
     }
 
     private synchronized boolean isGivenUp() {

@@ -102,7 +102,8 @@ public final class ReplicatedMap<V> {
      * lifetime.
      *
      * <p>Two values are the same if this map's codec encodes them alike. If an earlier codec has stored other bytes for
-     * the value, the change takes a second command, which changes that do not wait for its result may overtake.
+     * the value, the change takes a second command. Changes that do not wait for its result may overtake it, and it
+     * fails if they have written this key.
      */
     public boolean replace(String key, V expected, V value) {
         return coordination.await("replace()", () -> replaceAsync(key, expected, value));

@@ -48,6 +48,15 @@ class ChangedCodecTest {
     }
 
     @Test
+    void laterWriteOfTheKeyIsNotOverwritten() {
+        CompletableFuture<Boolean> replaced = map.replaceAsync("k", 7, 8);
+        machines.get(map.putAsync("k", 7));
+
+        assertThat(machines.get(replaced)).isFalse();
+        assertThat(machines.get(map.getAsync("k"))).contains(7);
+    }
+
+    @Test
     void otherMissingAndUnreadableValuesAreNotReplaced() {
         machines.get(earlier.putAsync("unreadable", "six"));
 
