@@ -16,13 +16,14 @@ final class VersionSummary {
     /** The summary of the views of nodes, by id. */
     static String ofNodes(JsonNode nodes) {
         List<JsonNode> views = having("term", nodes);
+        List<JsonNode> withCluster = having("clusterId", nodes); // an old server that names none does not disagree
         return "  (RaftKit %s, cluster %s, features %s of %s, application %s of %s)"
                 .formatted(
                         values(views, "version"),
-                        values(views, "clusterId"),
-                        values(views, "featureLevel"),
+                        values(withCluster, "clusterId"),
+                        values(withCluster, "featureLevel"),
                         values(views, "supportedFeatureLevel"),
-                        values(views, "applicationVersion"),
+                        values(withCluster, "applicationVersion"),
                         values(views, "supportedApplicationVersion"));
     }
 
