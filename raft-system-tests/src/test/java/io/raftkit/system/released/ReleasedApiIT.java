@@ -29,7 +29,7 @@ class ReleasedApiIT {
             api.addAll(new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
                     .compare(archive(release.build(), module), archive(Build.CURRENT, module)));
         }
-        api.removeIf(type -> !Boundaries.isApi(type.getFullyQualifiedName()));
+        api.removeIf(type -> type.getOldClass().isEmpty() || !Boundaries.isApi(type.getFullyQualifiedName()));
         assertThat(api.size()).as("compared types").isGreaterThan(100);
 
         api.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());

@@ -46,15 +46,20 @@ class ReleasedTestsIT {
                     .filter(Pattern.compile(System.getProperty("raftkit.tests", ""))
                             .asPredicate())
                     .toList();
-            if (!classes.isEmpty()) {
-                runs.add(dynamicTest(module, () -> run(release, module, classes)));
-            }
+            classes.stream()
+                    .collect(Collectors.groupingBy(ReleasedTestsIT::excludedTags))
+                    .forEach((tags, some) -> runs.add(dynamicTest(module, () -> run(release, module, some, tags))));
         }
         assertThat(runs).as("modules with tests of the API").isNotEmpty();
         return runs.stream();
     }
 
-    private static void run(Release release, String module, List<String> classes) throws Exception {
+    /** The long simulations, crash tests and the whole matrix would double the time. */
+    private static String excludedTags(String test) {
+        return "seeds|soak|releases" + (test.endsWith("Test") || test.endsWith(".MatrixIT") ? "|full" : "");
+    }
+
+    private static void run(Release release, String module, List<String> classes, String excluded) throws Exception {
         ProcessBuilder junit = OtherJvm.of(
                 classPath(release.build(), module),
                 "-ea",
@@ -63,13 +68,13 @@ class ReleasedTestsIT {
                 "--disable-ansi-colors",
                 "--details=summary",
                 "--fail-if-no-tests",
-                "--exclude-tag=seeds|soak|releases",
+                "--exclude-tag=" + excluded,
                 "--config=junit.jupiter.execution.timeout.default=10m",
                 "--config=junit.jupiter.execution.timeout.thread.mode.default=separate_thread");
         classes.forEach(name -> junit.command().add("--select-class=" + name));
         corrected(release).forEach(test -> junit.command().add("--exclude-methodname=.*\\." + Pattern.quote(test)));
         junit.directory(release.build().root().resolve(module).toFile());
-        Path output = release.build().target(module).resolve("with-new-jars.txt");
+        Path output = Files.createTempFile(release.build().target(module), "with-new-jars", ".txt");
 
         Outcome outcome = Outcome.of(junit, output);
 
@@ -103,11 +108,12 @@ class ReleasedTestsIT {
         List<Path> entries = new ArrayList<>();
         entries.add(release.target(module).resolve("test-classes"));
         entries.add(Build.CURRENT.jar(module));
-        for (Path dependency : Build.CURRENT.testDependencies(module)) {
-            String name = dependency.getFileName().toString();
-            String owner = name.replace("-" + Build.CURRENT.version() + "-tests.jar", "");
-            entries.add(owner.equals(name) ? dependency : release.target(owner).resolve("test-classes"));
-        }
+        Build.CURRENT.testDependencies(module).stream()
+                .filter(jar -> !jar.toString().endsWith("-tests.jar"))
+                // The starter's POM keeps this jar of Spring Boot 3 from its tests too.
+                .filter(jar -> !jar.getFileName().toString().startsWith("spring-boot-actuator-3"))
+                .forEach(entries::add);
+        release.modules().forEach(other -> entries.add(release.target(other).resolve("test-classes")));
         Build.CURRENT.testDependencies("raft-system-tests").stream()
                 .filter(jar -> jar.getFileName().toString().matches("(junit-platform|open-test)-.*"))
                 .forEach(entries::add);
