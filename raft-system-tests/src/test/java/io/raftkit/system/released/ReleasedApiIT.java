@@ -8,6 +8,7 @@ import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
 import japicmp.model.JApiClass;
+import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ class ReleasedApiIT {
         api.removeIf(type -> type.getOldClass().isEmpty() || !Boundaries.isApi(type.getFullyQualifiedName()));
         assertThat(api.size()).as("compared types").isGreaterThan(100);
 
+        new OutputFilter(options).filter(api); // drops the members that users cannot call
         api.removeIf(type -> type.isBinaryCompatible() && type.isSourceCompatible());
 
         assertThat(api.stream().map(JApiClass::getFullyQualifiedName).toList())

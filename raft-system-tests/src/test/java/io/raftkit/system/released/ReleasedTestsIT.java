@@ -103,17 +103,21 @@ class ReleasedTestsIT {
                 .toList();
     }
 
+    private static Path fixtures(Build release, Path testJar) {
+        String module = testJar.getFileName().toString().replaceFirst("-[0-9].*", "");
+        return release.target(module).resolve("test-classes");
+    }
+
     /** Tests and fixtures are those of the release. All else is what a user gets who changes RaftKit's version. */
     private static String classPath(Build release, String module) throws IOException {
         List<Path> entries = new ArrayList<>();
         entries.add(release.target(module).resolve("test-classes"));
         entries.add(Build.CURRENT.jar(module));
         Build.CURRENT.testDependencies(module).stream()
-                .filter(jar -> !jar.toString().endsWith("-tests.jar"))
+                .map(jar -> jar.toString().endsWith("-tests.jar") ? fixtures(release, jar) : jar)
                 // The starter's POM keeps this jar of Spring Boot 3 from its tests too.
                 .filter(jar -> !jar.getFileName().toString().startsWith("spring-boot-actuator-3"))
                 .forEach(entries::add);
-        release.modules().forEach(other -> entries.add(release.target(other).resolve("test-classes")));
         Build.CURRENT.testDependencies("raft-system-tests").stream()
                 .filter(jar -> jar.getFileName().toString().matches("(junit-platform|open-test)-.*"))
                 .forEach(entries::add);
