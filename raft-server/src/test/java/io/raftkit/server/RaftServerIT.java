@@ -297,7 +297,7 @@ class RaftServerIT {
             throw new NoClassDefFoundError("a/Library");
         }));
 
-        assertThat(send(server, "GET", "/a").join()).startsWith("500 ").contains("NoClassDefFoundError: a/Library");
+        assertThat(send(server, "GET", "/a").join()).startsWith("500 ").doesNotContain("a/Library");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -30,6 +31,7 @@ import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.routes.AccessTokens;
+import io.raftkit.server.routes.Failures;
 import io.raftkit.server.routes.Health;
 import io.raftkit.server.setup.ErrorText;
 import java.io.ByteArrayOutputStream;
@@ -82,6 +84,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     /** The kind of wait that this connection is in; null while the server processes a request. */
     private @Nullable ClientWaits wait;
+
+    /** The place of the latest request that was passed to a route. */
+    private PendingRequests.@Nullable Place place;
 
     /** The remaining parts of the response body; null if there are none. */
     private HttpResponse.@Nullable Rest rest;
@@ -174,6 +179,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        if (place != null) {
+            place.release();
+        }
         endWait();
         endRest();
         received.forEach(ReferenceCountUtil::release);
@@ -316,29 +324,32 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private void process() {
         endWait();
+        EventLoop loop = channel.eventLoop();
         if (isProbe()) {
-            var unused = probes.apply(request.rawPath()).thenAccept(response -> onLoop(() -> answer(response)));
+            var unused = probes.apply(request.rawPath()).thenAccept(response -> onLoop(loop, () -> answer(response)));
             return;
         }
-        if (!limits.mayProcess()) {
+        PendingRequests.Place admitted = limits.pending.admit(this::processed).orElse(null);
+        place = admitted;
+        if (admitted == null) {
             answer(HttpResponse.problem(HttpResponse.UNAVAILABLE, "too many concurrent requests: try again"));
             return;
         }
         HttpRequest complete = request.with(Bytes.wrap(body.toByteArray()));
         body = new ByteArrayOutputStream(0);
-        var unused = routes.route(complete).thenAccept(response -> onLoop(() -> processed(response)));
+        var unused = routes.route(complete).thenAccept(response -> onLoop(loop, () -> admitted.answer(response)));
     }
 
-    private void onLoop(Runnable task) {
-        if (channel.eventLoop().inEventLoop()) {
+    private static void onLoop(EventLoop loop, Runnable task) {
+        if (loop.inEventLoop()) {
             task.run();
         } else {
-            channel.eventLoop().execute(task);
+            loop.execute(task);
         }
     }
 
     private void processed(HttpResponse response) {
-        limits.processed();
+        isKeptAlive &= !response.equals(PendingRequests.EVICTED); // its pipelined requests would evict further ones
         answer(HttpRules.applied(request, response));
     }
 
@@ -400,13 +411,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private void sendRest() {
         HttpResponse.Rest following = rest;
         if (following != null) {
-            var unused = following.next().whenComplete((part, failure) -> onLoop(() -> sendRest(part, failure)));
+            var unused = CompletableFuture.completedFuture(following)
+                    .thenCompose(HttpResponse.Rest::next) // also if it throws
+                    .whenComplete((part, failure) -> onLoop(channel.eventLoop(), () -> sendRest(part, failure)));
         }
     }
 
     private void sendRest(@Nullable Bytes part, @Nullable Throwable failure) {
         if (part == null) {
-            LOG.info("aborted the response to {}: {}", request, failure == null ? "" : ErrorText.of(failure));
+            LOG.info(
+                    "aborted the response to {}: {}",
+                    request,
+                    failure == null ? "" : ErrorText.of(Failures.causeOf(failure)));
             // Otherwise a client without chunked encoding would mistake the close for the end of the body.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             channel.close();

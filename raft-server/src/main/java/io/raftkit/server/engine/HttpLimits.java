@@ -28,14 +28,16 @@ final class HttpLimits {
     /** Connections whose client has not read the answer yet; in bytes, like uploads. */
     final ClientWaits answers;
 
+    /** Requests that wait for their route. */
+    final PendingRequests pending;
+
     /** Whether the server stops, so that each answer is the last one of its connection. */
     boolean isStopping;
-
-    private int concurrent;
 
     /** @param clock in nanoseconds */
     HttpLimits(LongSupplier clock) {
         silent = new ClientWaits(MAX_SILENT, CLIENT_TIMEOUT, clock);
+        pending = new PendingRequests(MAX_CONCURRENT, CLIENT_TIMEOUT, clock);
         long bytes = Runtime.getRuntime().maxMemory() / 4;
         uploads = new ClientWaits(bytes, CLIENT_TIMEOUT, clock);
         answers = new ClientWaits(bytes, CLIENT_TIMEOUT, clock);
@@ -46,16 +48,5 @@ final class HttpLimits {
         silent.expire();
         uploads.expire();
         answers.expire();
-    }
-
-    /** Whether the cluster may process another request. If so, call {@link #processed} when it is done. */
-    boolean mayProcess() {
-        boolean hasRoom = concurrent < MAX_CONCURRENT;
-        concurrent += hasRoom ? 1 : 0;
-        return hasRoom;
-    }
-
-    void processed() {
-        concurrent--;
     }
 }

@@ -138,7 +138,7 @@ public final class HttpRules {
                 && (named.equals(present) || named.equals(WEAK + present) || present.equals(WEAK + named));
     }
 
-    private static void discard(HttpResponse response) {
+    static void discard(HttpResponse response) {
         if (response.rest() != null) {
             response.rest().close();
         }

@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 public interface RequestHandler {
     /**
      * Answers a request. If a route of an application fails, the server answers 400 for an {@link
-     * IllegalArgumentException}, 503 for a {@code RaftException} that another attempt may avoid, and otherwise 500.
+     * IllegalArgumentException} or an {@code InvalidRequestException}, 503 for a {@code RaftException} that another
+     * attempt may avoid, and otherwise 500. An unexpected exception is logged, and its text is not sent.
+     *
+     * <p>If the client disconnects, the future is not cancelled, and its response is dropped.
      */
     CompletableFuture<HttpResponse> route(HttpRequest request);
 

@@ -12,14 +12,18 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.RaftException.Retry;
 import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.error.StateMachineException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.ErrorText;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,31 +33,31 @@ import org.slf4j.LoggerFactory;
 public final class Failures {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
+    /** The system property that also sends the text of an unexpected exception to the client. */
+    private static final String SHOW_FAILURES = "io.raftkit.showRouteFailures";
+
     private Failures() {}
 
     /** Calls a route, and answers whatever it throws or fails with. */
     public static CompletableFuture<HttpResponse> answered(Supplier<CompletableFuture<HttpResponse>> route) {
         try {
             return route.get().thenApply(Objects::requireNonNull).exceptionally(Failures::response);
-        } catch (RuntimeException e) {
-            return completedFuture(response(e));
-        } catch (Error e) { // such as a failed assertion or a missing class in a route of the application
-            LOG.error("a route has failed", e);
+        } catch (Throwable e) { // also a failed assertion, a missing class, or a checked exception from Kotlin
             return completedFuture(response(e));
         }
     }
 
     /** The response to a failed read or write. */
     public static HttpResponse response(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof IllegalArgumentException) {
+        Throwable cause = causeOf(failure);
+        if (cause instanceof IllegalArgumentException || cause instanceof InvalidRequestException) {
             return HttpResponse.problem(HttpResponse.BAD_REQUEST, String.valueOf(cause.getMessage()));
         }
-        if (!(cause instanceof RaftException known)) {
-            return HttpResponse.problem(HttpResponse.FAILED, "unexpected failure: " + cause);
+        if (!(cause instanceof RaftException known) || cause instanceof StateMachineException) {
+            return unexpected(cause);
         }
         if (known.retry() == Retry.NEVER) {
+            LOG.warn("a request has failed: {}", ErrorText.of(known));
             return HttpResponse.problem(HttpResponse.FAILED, ErrorText.of(known));
         }
         HttpResponse response = HttpResponse.problem(HttpResponse.UNAVAILABLE, explanation(known));
@@ -62,10 +66,27 @@ public final class Failures {
                 : response;
     }
 
+    /** The text of an application's exception may contain secrets, so only the log gets it. */
+    private static HttpResponse unexpected(Throwable cause) {
+        String id = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        LOG.error("a route has failed (failure {})", id, cause);
+        return HttpResponse.problem(
+                HttpResponse.FAILED,
+                Boolean.getBoolean(SHOW_FAILURES)
+                        ? "unexpected failure: " + cause
+                        : "unexpected failure: see the server's log for failure " + id + ", or start it with -D"
+                                + SHOW_FAILURES + "=true");
+    }
+
+    /** The failure without the wrappers that futures add. */
+    public static Throwable causeOf(Throwable failure) {
+        boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
+        return isWrapper && failure.getCause() != null ? causeOf(failure.getCause()) : failure;
+    }
+
     /** The response to a failed change of members or leader. */
     static HttpResponse ofChange(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = causeOf(failure);
         String what = String.valueOf(cause.getMessage());
         if (cause instanceof NotLeaderException e) {
             return notLeader(e.leader().orElse(null));

@@ -20,6 +20,7 @@ import io.raftkit.transport.netty.HostPort;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ class HttpConnectionTest {
     private final HttpLimits limits = new HttpLimits(() -> now);
     private final Values store = new Values(MAX_VALUE_BYTES);
     private final FixedAdministration administration = new FixedAdministration();
-    private final RequestHandler routes = new ServerRoutes(
+    private RequestHandler routes = new ServerRoutes(
             Map.of("/status", () -> HttpResponse.json(Bytes.utf8("{}").toByteArray())),
             CompletableFuture::new,
             administration.routes(Duration.ofMinutes(1)),
@@ -83,7 +84,7 @@ class HttpConnectionTest {
     void probesNeedNoTokenAndDoNotCountAsConcurrentRequests() throws Exception {
         channel = connect(Access.read(
                 null, Files.writeString(directory.resolve("t"), TOKEN), new HostPort(Addresses.LOOPBACK, 1), false));
-        while (limits.mayProcess()) {
+        while (limits.pending.admit(response -> {}).isPresent()) {
             // as many requests as the server processes at once
         }
 
@@ -311,6 +312,73 @@ class HttpConnectionTest {
         limits.expire();
 
         assertThat(channel.isOpen()).isTrue();
+    }
+
+    /** Takes all places with requests that wait for {@code event}, and connects another client. */
+    private List<EmbeddedChannel> poll(String requests, CompletableFuture<HttpResponse> event) {
+        RequestHandler others = routes;
+        routes = request -> request.rawPath().equals("/next") ? event : others.route(request);
+        List<EmbeddedChannel> polling = new ArrayList<>();
+        for (int i = 0; i < HttpLimits.MAX_CONCURRENT; i++) {
+            channel = connect(Access.open());
+            assertThat(ask(requests)).isEmpty();
+            polling.add(channel);
+        }
+        channel = connect(Access.open());
+        assertThat(ask("GET /status HTTP/1.1\n\n")).startsWith("HTTP/1.1 503");
+        return polling;
+    }
+
+    @Test
+    void clientsThatHangUpReleaseTheirPlacesOnce() {
+        CompletableFuture<HttpResponse> event = new CompletableFuture<>();
+        poll("GET /next HTTP/1.1\n\n", event).forEach(EmbeddedChannel::finishAndReleaseAll);
+
+        assertThat(ask("POST /a=1 HTTP/1.1\n\n")).startsWith("HTTP/1.1 200");
+
+        BrokenRest rest = new BrokenRest();
+        event.complete(HttpResponse.text("late").followedBy(rest));
+        assertThat(rest.closes).isEqualTo(HttpLimits.MAX_CONCURRENT);
+        poll("GET /next HTTP/1.1\n\n", new CompletableFuture<>()).forEach(EmbeddedChannel::finishAndReleaseAll);
+    }
+
+    @Test
+    void aRequestThatHasWaitedForLongGivesItsPlaceToANewOne() {
+        List<EmbeddedChannel> polling = poll("GET /next HTTP/1.1\n\n".repeat(2), new CompletableFuture<>());
+        now += HttpLimits.CLIENT_TIMEOUT.toNanos();
+
+        assertThat(ask("GET /status HTTP/1.1\n\n")).startsWith("HTTP/1.1 200");
+
+        channel = polling.get(0);
+        assertThat(answers()).startsWith("HTTP/1.1 503").contains("waited longest");
+        assertThat(polling).filteredOn(each -> !each.isOpen()).containsExactly(channel);
+        polling.forEach(EmbeddedChannel::finishAndReleaseAll);
+    }
+
+    @Test
+    void anExceptionInTheMiddleOfABodyClosesTheConnection() {
+        BrokenRest rest = new BrokenRest();
+        routes = request ->
+                CompletableFuture.completedFuture(HttpResponse.text("a").followedBy(rest));
+        channel = connect(Access.open());
+
+        assertThat(ask("GET / HTTP/1.1\n\n")).doesNotContain("broken");
+        assertThat(channel.isOpen()).isFalse();
+        assertThat(rest.closes).isOne();
+    }
+
+    private static final class BrokenRest implements HttpResponse.Rest {
+        private int closes;
+
+        @Override
+        public CompletableFuture<Bytes> next() {
+            throw new IllegalStateException("broken");
+        }
+
+        @Override
+        public void close() {
+            closes++;
+        }
     }
 
     @Test

@@ -1,0 +1,85 @@
+package io.raftkit.server.engine;
+
+import io.raftkit.server.http.HttpResponse;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limited places of requests that wait for their route. Used on the event loop.
+ *
+ * <p>A route may wait without end, so a place is also released when the client disconnects. The server does not notice
+ * that if the client's machine has vanished, or if reading is paused behind pipelined requests. So when all places are
+ * taken, a new request evicts one that has waited for long.
+ *
+ * <p>The future of a route is never cancelled: requests may share it, and its last stage would not run.
+ */
+final class PendingRequests {
+    static final HttpResponse EVICTED = HttpResponse.problem(
+            HttpResponse.UNAVAILABLE,
+            "too many concurrent requests, and this one has waited longest: repeat a read; a write may or may not"
+                    + " take effect");
+
+    private final int limit;
+    private final long evictableNanos;
+    private final LongSupplier clock;
+
+    /** The oldest first. */
+    private final Set<Place> taken = new LinkedHashSet<>();
+
+    /** @param clock in nanoseconds */
+    PendingRequests(int limit, Duration evictableAfter, LongSupplier clock) {
+        this.limit = limit;
+        this.evictableNanos = evictableAfter.toNanos();
+        this.clock = clock;
+    }
+
+    /** Takes a place, if there is one. {@code client} gets at most one response. */
+    Optional<Place> admit(Consumer<HttpResponse> client) {
+        long now = clock.getAsLong();
+        Place oldest = taken.size() < limit ? null : taken.iterator().next();
+        if (oldest != null && now - oldest.since < evictableNanos) {
+            return Optional.empty();
+        }
+        Place place = new Place(client, now);
+        taken.add(place);
+        if (oldest != null) {
+            oldest.answer(EVICTED);
+        }
+        return Optional.of(place);
+    }
+
+    /** The place of one request. */
+    final class Place {
+        private final long since;
+
+        /** Null once released, so that a route that still waits does not retain the connection. */
+        private @Nullable Consumer<HttpResponse> client;
+
+        private Place(Consumer<HttpResponse> client, long since) {
+            this.client = client;
+            this.since = since;
+        }
+
+        /** Passes the response to the client, or discards it if the place was released. */
+        void answer(HttpResponse response) {
+            Consumer<HttpResponse> waiting = client;
+            release();
+            if (waiting == null) {
+                HttpRules.discard(response);
+            } else {
+                waiting.accept(response);
+            }
+        }
+
+        /** Frees the place. Further calls do nothing. */
+        void release() {
+            client = null;
+            taken.remove(this);
+        }
+    }
+}
