@@ -1,5 +1,13 @@
 package io.raftkit.bench.compare;
 
+import io.raftkit.bench.compare.measurement.Machine;
+import io.raftkit.bench.compare.measurement.Measurement;
+import io.raftkit.bench.compare.measurement.Scenario;
+import io.raftkit.bench.compare.measurement.Workload;
+import io.raftkit.bench.compare.process.JvmLauncher;
+import io.raftkit.bench.compare.report.Report;
+import io.raftkit.bench.compare.report.ReportPage;
+import io.raftkit.bench.compare.report.ReportTables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

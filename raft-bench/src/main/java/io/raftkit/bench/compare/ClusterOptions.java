@@ -3,6 +3,7 @@ package io.raftkit.bench.compare;
 import io.raftkit.bench.cluster.AdapterKind;
 import io.raftkit.bench.cluster.ScratchDirectory;
 import io.raftkit.bench.compare.Parser.Names;
+import io.raftkit.bench.compare.process.JvmLauncher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,9 @@ package io.raftkit.bench.compare;
 
 import io.raftkit.bench.compare.Parser.Names;
 import io.raftkit.bench.compare.Parser.Numbers;
+import io.raftkit.bench.compare.measurement.Scenario;
+import io.raftkit.bench.compare.measurement.Setup;
+import io.raftkit.bench.compare.measurement.Workload;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

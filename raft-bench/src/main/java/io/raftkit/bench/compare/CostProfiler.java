@@ -1,5 +1,7 @@
 package io.raftkit.bench.compare;
 
+import io.raftkit.bench.compare.measurement.ProcessCosts;
+import io.raftkit.bench.compare.measurement.Setup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,8 +16,8 @@ import org.openjdk.jmh.results.ScalarResult;
 
 /** Adds to JMH's results the processor time of an operation, and what other processes used during the measurement. */
 public final class CostProfiler implements InternalProfiler {
-    static final String CPU = "cpuTime";
-    static final String OTHERS = "otherProcesses";
+    public static final String CPU = "cpuTime";
+    public static final String OTHERS = "otherProcesses";
 
     /** The kernel counts in ticks of 10 ms, so shorter iterations are judged together. */
     private static final long MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);

@@ -2,6 +2,12 @@ package io.raftkit.bench.compare;
 
 import io.raftkit.bench.cluster.ScratchDirectory;
 import io.raftkit.bench.compare.Parser.Names;
+import io.raftkit.bench.compare.measurement.Machine;
+import io.raftkit.bench.compare.process.Fault;
+import io.raftkit.bench.compare.process.JvmLauncher;
+import io.raftkit.bench.compare.process.MultiProcessCluster;
+import io.raftkit.bench.compare.report.ReportTables;
+import io.raftkit.bench.compare.report.TextTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

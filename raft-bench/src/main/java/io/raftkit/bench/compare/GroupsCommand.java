@@ -1,9 +1,16 @@
 package io.raftkit.bench.compare;
 
-import static io.raftkit.bench.compare.HostProcesses.HOSTS;
+import static io.raftkit.bench.compare.process.HostProcesses.HOSTS;
 
 import io.raftkit.bench.cluster.ScratchDirectory;
 import io.raftkit.bench.compare.Parser.Numbers;
+import io.raftkit.bench.compare.measurement.Machine;
+import io.raftkit.bench.compare.process.Fault;
+import io.raftkit.bench.compare.process.HostProcess;
+import io.raftkit.bench.compare.process.HostProcesses;
+import io.raftkit.bench.compare.process.JvmLauncher;
+import io.raftkit.bench.compare.report.ReportTables;
+import io.raftkit.bench.compare.report.TextTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

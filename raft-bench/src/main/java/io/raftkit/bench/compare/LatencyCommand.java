@@ -1,6 +1,8 @@
 package io.raftkit.bench.compare;
 
 import io.raftkit.bench.compare.Parser.Numbers;
+import io.raftkit.bench.compare.measurement.Measurement;
+import io.raftkit.bench.compare.measurement.Scenario;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,5 +1,7 @@
 package io.raftkit.bench.compare;
 
+import io.raftkit.bench.compare.measurement.Scenario;
+import io.raftkit.bench.compare.measurement.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

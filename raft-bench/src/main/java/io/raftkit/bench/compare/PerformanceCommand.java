@@ -1,8 +1,13 @@
 package io.raftkit.bench.compare;
 
 import io.raftkit.bench.compare.Parser.Names;
-import io.raftkit.bench.compare.SectionResults.FailedException;
-import io.raftkit.bench.compare.SectionResults.Limits;
+import io.raftkit.bench.compare.manual.PerformancePage;
+import io.raftkit.bench.compare.manual.Section;
+import io.raftkit.bench.compare.manual.SectionResults;
+import io.raftkit.bench.compare.manual.SectionResults.FailedException;
+import io.raftkit.bench.compare.manual.SectionResults.Limits;
+import io.raftkit.bench.compare.measurement.OtherLoad;
+import io.raftkit.bench.compare.measurement.ProcessorTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

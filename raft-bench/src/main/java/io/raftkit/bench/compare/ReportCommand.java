@@ -2,6 +2,9 @@ package io.raftkit.bench.compare;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkit.bench.compare.report.JmhReport;
+import io.raftkit.bench.compare.report.Report;
+import io.raftkit.bench.compare.report.ReportPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

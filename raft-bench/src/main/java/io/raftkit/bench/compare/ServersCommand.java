@@ -1,8 +1,13 @@
 package io.raftkit.bench.compare;
 
 import io.raftkit.bench.cluster.ScratchDirectory;
-import io.raftkit.bench.compare.ConnectionLoad.Kind;
-import io.raftkit.bench.compare.RoundStatistics.Spread;
+import io.raftkit.bench.compare.measurement.Machine;
+import io.raftkit.bench.compare.process.ConnectionLoad;
+import io.raftkit.bench.compare.process.ConnectionLoad.Kind;
+import io.raftkit.bench.compare.process.ServerProcesses;
+import io.raftkit.bench.compare.report.ReportTables;
+import io.raftkit.bench.compare.report.RoundStatistics.Spread;
+import io.raftkit.bench.compare.report.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,14 @@
 package io.raftkit.bench.compare;
 
-import static io.raftkit.bench.compare.ReportTables.format;
+import static io.raftkit.bench.compare.report.ReportTables.format;
 
 import io.raftkit.bench.compare.Parser.Names;
-import io.raftkit.bench.compare.RoundStatistics.Spread;
+import io.raftkit.bench.compare.measurement.Measurement;
+import io.raftkit.bench.compare.report.Report;
+import io.raftkit.bench.compare.report.ReportTables;
+import io.raftkit.bench.compare.report.RoundStatistics;
+import io.raftkit.bench.compare.report.RoundStatistics.Spread;
+import io.raftkit.bench.compare.report.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

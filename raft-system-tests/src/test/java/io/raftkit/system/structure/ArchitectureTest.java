@@ -140,7 +140,8 @@ class ArchitectureTest {
 
     /**
      * Cycles are allowed only between an API package and the internal packages below it, which use its types, and
-     * through {@link Boundaries#USES_OF_STORE}. The main class of raft-bench starts commands that use its package.
+     * through {@link Boundaries#USES_OF_STORE}. The main class of raft-bench starts commands that use its package,
+     * and {@code bench.compare} is a facade like an API package.
      */
     @Test
     void packagesDoNotDependOnEachOtherInCycles() {
@@ -152,6 +153,8 @@ class ArchitectureTest {
         }
         rule.ignoreDependency(SPI.within(), STORE.within())
                 .ignoreDependency(name(ROOT + ".bench.Main"), BENCH.within())
+                .ignoreDependency(
+                        resideInAPackage(ROOT + ".bench.compare.."), resideInAPackage(ROOT + ".bench.compare"))
                 .check(OURS);
     }
 

@@ -1,0 +1,144 @@
+package io.raftkit.bench.compare.manual;
+
+import io.raftkit.bench.compare.manual.Section.Turn;
+import io.raftkit.bench.compare.report.Report;
+import io.raftkit.bench.compare.report.ReportTables;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Measures sections and keeps their results, a directory for each turn. A turn counts only when it has been accepted,
+ * so that an interrupted run goes on where it was.
+ */
+public final class SectionResults {
+    static final String REPORT = "results.json";
+    static final String OUTPUT = "output.txt";
+
+    /** Written last. Has the command, so that results of another one are not used. */
+    private static final String ACCEPTED = "accepted.txt";
+
+    private final Path directory;
+
+    /** Runs a subcommand of raft-bench. */
+    public interface Runner {
+        /**
+         * Runs it to its end, and leaves what it prints in {@code output}.
+         *
+         * @return the processor time of other processes meanwhile, in percent of a core
+         * @throws FailedException if it ends with an error
+         */
+        double run(List<String> arguments, Path output) throws IOException, InterruptedException;
+    }
+
+    /** A turn has no result that can be published. */
+    public static final class FailedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public FailedException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * When a turn is accepted.
+     *
+     * @param otherLoad most processor time of other processes, in percent of a core
+     * @param attempts how often a turn is started before its section is given up
+     */
+    public record Limits(double otherLoad, int attempts) {}
+
+    public SectionResults(Path directory) {
+        this.directory = directory;
+    }
+
+    private Path of(Section section, Turn turn) {
+        return directory.resolve(section.name()).resolve(turn.contender() + "-" + turn.round());
+    }
+
+    private boolean isAccepted(Section section, Turn turn) throws IOException {
+        Path accepted = of(section, turn).resolve(ACCEPTED);
+        return Files.exists(accepted) && Files.readString(accepted).equals(section.command());
+    }
+
+    public boolean isComplete(Section section) throws IOException {
+        for (Turn turn : section.turns()) {
+            if (!isAccepted(section, turn)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Makes all turns of a section due again. */
+    public void forget(Section section) throws IOException {
+        for (Turn turn : section.turns()) {
+            Files.deleteIfExists(of(section, turn).resolve(ACCEPTED));
+        }
+    }
+
+    /** Runs the turns that have no result yet, and prints its progress. Stops at a turn that uses up its attempts. */
+    public void measure(Section section, Runner runner, Limits limits) throws IOException, InterruptedException {
+        List<Turn> turns = section.turns();
+        for (Turn turn : turns) {
+            String name = ReportTables.format(
+                    "%s, turn %d of %d (%s)", section.name(), turns.indexOf(turn) + 1, turns.size(), turn.contender());
+            for (int attempt = 1; !isAccepted(section, turn); attempt++) {
+                if (attempt > limits.attempts()) {
+                    return;
+                }
+                System.out.println(name + (attempt == 1 ? "" : ", attempt " + attempt));
+                try {
+                    run(section, turn, runner, limits);
+                } catch (FailedException e) {
+                    System.out.println("  not accepted: " + e.getMessage() + "; see "
+                            + of(section, turn).resolve(OUTPUT));
+                }
+            }
+        }
+    }
+
+    private void run(Section section, Turn turn, Runner runner, Limits limits)
+            throws IOException, InterruptedException {
+        Path own = Files.createDirectories(of(section, turn));
+        Files.deleteIfExists(own.resolve(ACCEPTED));
+        List<String> arguments = new ArrayList<>(List.of(section.command().split(" ", -1)));
+        if (section.hasReport()) {
+            Collections.addAll(arguments, "--rounds", "1", "--contenders", turn.contender(), "--out", own.toString());
+        }
+        double otherLoad = runner.run(arguments, own.resolve(OUTPUT));
+        if (section.hasReport()) {
+            Report report = Report.read(own.resolve(REPORT));
+            if (!report.measurements().stream().allMatch(each -> each.succeeded() && each.perSecond() > 0)) {
+                throw new FailedException("a measurement failed, or completed no request");
+            }
+            otherLoad = report.mostForeignCpuPercent();
+        }
+        if (otherLoad > limits.otherLoad()) {
+            throw new FailedException(ReportTables.format(
+                    "other processes used %.0f %% of a core, and --other-load is %.0f", otherLoad, limits.otherLoad()));
+        }
+        Files.writeString(own.resolve(ACCEPTED), section.command());
+    }
+
+    /** The reports of the turns of a section; none unless it is complete and has reports. */
+    List<Report> reports(Section section) throws IOException {
+        List<Report> reports = new ArrayList<>();
+        if (section.hasReport() && isComplete(section)) {
+            for (Turn turn : section.turns()) {
+                reports.add(Report.read(of(section, turn).resolve(REPORT)).inRound(turn.round()));
+            }
+        }
+        return reports;
+    }
+
+    /** What the command of a section without reports has printed; nothing unless it is complete. */
+    List<String> output(Section section) throws IOException {
+        return isComplete(section)
+                ? Files.readAllLines(of(section, section.turns().get(0)).resolve(OUTPUT))
+                : List.of();
+    }
+}

@@ -1,0 +1,5 @@
+/** Measures the sections of {@code docs/PERFORMANCE.md}, and writes that page. */
+@NullMarked
+package io.raftkit.bench.compare.manual;
+
+import org.jspecify.annotations.NullMarked;

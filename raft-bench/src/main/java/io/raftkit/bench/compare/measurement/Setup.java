@@ -1,0 +1,84 @@
+package io.raftkit.bench.compare.measurement;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.raftkit.bench.compare.UsageException;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the members of a scenario run, and how their state is used. The record's components are fields of {@code
+ * results.json}.
+ *
+ * @param processes whether each member has its own JVM; the load generator then runs in that of the leader
+ * @param tls whether members connect with TLS
+ * @param roundTripMillis delay that a proxy adds to each round trip between members; 0 for no proxy
+ * @param randomKeys whether requests pick keys at random, and not in ascending order
+ * @param filled whether each key is written before the warm-up; this is always done for reads
+ * @param groups busy groups that share the keys and each server's port; 0 for a lone node
+ * @param idleGroups further groups, which get no requests
+ */
+public record Setup(
+        boolean processes,
+        boolean tls,
+        int roundTripMillis,
+        boolean randomKeys,
+        boolean filled,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int groups,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int idleGroups) {
+    /** One JVM, plain TCP, ascending keys. */
+    public static final Setup PLAIN = new Setup(false, false, 0, false, false);
+
+    /** A filter for Jackson, which omits the values that its filter equals. */
+    static final class Plain {
+        @Override
+        public boolean equals(@Nullable Object value) {
+            return PLAIN.equals(value);
+        }
+
+        @Override
+        public int hashCode() {
+            return PLAIN.hashCode();
+        }
+    }
+
+    public Setup {
+        if (roundTripMillis < 0) {
+            throw new UsageException("--round-trip must be at least 0, not " + roundTripMillis);
+        }
+        if (groups < 0 || idleGroups < 0) {
+            throw new UsageException("--groups and --idle-groups must be at least 0");
+        }
+        if (groups > 0 && processes) {
+            throw new UsageException("--groups cannot be measured with --processes: the load needs all leaders");
+        }
+    }
+
+    /** The setup of lone nodes. */
+    public Setup(boolean processes, boolean tls, int roundTripMillis, boolean randomKeys, boolean filled) {
+        this(processes, tls, roundTripMillis, randomKeys, filled, 0, 0);
+    }
+
+    /** The same with so many groups. A lone node, {@code busy} 0, has no idle ones beside it. */
+    public Setup withGroups(int busy, int idle) {
+        return new Setup(processes, tls, roundTripMillis, randomKeys, filled, busy, busy == 0 ? 0 : idle);
+    }
+
+    /** The groups in a few words. */
+    public String describeGroups() {
+        if (groups == 0) {
+            return "lone node";
+        }
+        return String.format(Locale.ROOT, "%,d %s", groups, groups == 1 ? "group" : "groups")
+                + (idleGroups > 0 ? String.format(Locale.ROOT, " beside %,d idle", idleGroups) : "");
+    }
+
+    /** What differs from {@link #PLAIN}, each part after a comma. */
+    public String describe() {
+        return (processes ? ", processes" : "")
+                + (groups > 0 ? ", " + describeGroups() : "")
+                + (tls ? ", TLS" : "")
+                + (roundTripMillis > 0 ? ", round trip " + roundTripMillis + " ms" : "")
+                + (randomKeys ? ", random keys" : "")
+                + (filled ? ", filled" : "");
+    }
+}

@@ -1,0 +1,110 @@
+package io.raftkit.bench.compare.process;
+
+import io.raftkit.bench.compare.Host;
+import io.raftkit.bench.compare.Member;
+import io.raftkit.bench.compare.MemberConfig;
+import io.raftkit.bench.compare.RaftLibrary;
+import io.raftkit.bench.compare.measurement.Setup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** The members of a cluster that run in this process, each with its own port and directory. */
+public final class InProcessCluster implements AutoCloseable {
+    private static final long TIMEOUT_SECONDS = 60;
+    private static final long RETRY_MILLIS = 10;
+    private static final long IDLE_MILLIS = 200;
+
+    private final List<Member> members = new ArrayList<>();
+    private final List<Host> hosts = new ArrayList<>();
+
+    private InProcessCluster() {}
+
+    /** Starts these members. */
+    static InProcessCluster start(RaftLibrary library, List<MemberConfig> configs) throws Exception {
+        InProcessCluster cluster = new InProcessCluster();
+        try {
+            for (MemberConfig config : configs) {
+                cluster.members.add(library.start(config));
+            }
+            return cluster;
+        } catch (Exception e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Starts these members, or hosts in their places if the setup has groups. */
+    public static InProcessCluster start(RaftLibrary library, List<MemberConfig> configs, Setup setup)
+            throws Exception {
+        if (setup.groups() == 0) {
+            return start(library, configs);
+        }
+        int count = setup.groups() + setup.idleGroups();
+        InProcessCluster cluster = new InProcessCluster();
+        try {
+            for (MemberConfig config : configs) {
+                cluster.hosts.add(library.startHost(config, count));
+            }
+            cluster.members.add(new GroupLeaders(GroupStarter.start(cluster.hosts, count), setup.groups()));
+            return cluster;
+        } catch (Exception e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    void requireNoFailure() {
+        members.forEach(Member::requireNoFailure);
+    }
+
+    /** Waits until a member in this process leads, which may never happen. */
+    void awaitLeadership() throws InterruptedException {
+        while (members.stream().noneMatch(Member::isLeader)) {
+            requireNoFailure();
+            TimeUnit.MILLISECONDS.sleep(IDLE_MILLIS);
+        }
+    }
+
+    /** Waits until a leader has committed {@code command}, and returns it. */
+    Member awaitLeader(byte[] command) throws InterruptedException {
+        long begin = System.nanoTime();
+        Throwable last = null;
+        while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
+            for (Member member : members) {
+                if (member.isLeader()) {
+                    last = commit(member, command);
+                    if (last == null) {
+                        return member;
+                    }
+                }
+            }
+            requireNoFailure();
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+        throw new IllegalStateException("no leader has committed a command within " + TIMEOUT_SECONDS + " s", last);
+    }
+
+    /** Returns the reason if the command was not committed, {@code null} if it was. */
+    private static @Nullable Throwable commit(Member leader, byte[] command) throws InterruptedException {
+        CountDownLatch done = new CountDownLatch(1);
+        AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
+        leader.submit(command, failure -> {
+            failed.set(failure);
+            done.countDown();
+        });
+        if (!done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            return new IllegalStateException("a command was not committed within " + TIMEOUT_SECONDS + " s");
+        }
+        return failed.get();
+    }
+
+    @Override
+    public void close() {
+        members.forEach(Member::close);
+        hosts.forEach(Host::close);
+    }
+}

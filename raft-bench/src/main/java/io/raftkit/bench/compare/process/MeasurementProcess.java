@@ -1,0 +1,149 @@
+package io.raftkit.bench.compare.process;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkit.bench.cluster.Leadership;
+import io.raftkit.bench.cluster.LoadGenerator;
+import io.raftkit.bench.cluster.LoadGenerator.Latencies;
+import io.raftkit.bench.cluster.LoadGenerator.Window;
+import io.raftkit.bench.compare.Member;
+import io.raftkit.bench.compare.MemberConfig;
+import io.raftkit.bench.compare.RaftLibrary;
+import io.raftkit.bench.compare.measurement.Measurement;
+import io.raftkit.bench.compare.measurement.ProcessCosts;
+import io.raftkit.bench.compare.measurement.Scenario;
+import io.raftkit.bench.compare.measurement.Setup;
+import io.raftkit.bench.compare.measurement.Workload;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Main class of a JVM that measures one library and exits, so that no library runs with the heap, caches and compiled
+ * code that another has left. With {@link Setup#processes}, each member has such a JVM, and the leader's measures.
+ */
+public final class MeasurementProcess {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Logger LOG = LoggerFactory.getLogger(MeasurementProcess.class);
+    private static final int CONCURRENT_WHILE_FILLING = 256;
+    private static final long SETTLE_MILLIS = 1000;
+
+    private MeasurementProcess() {}
+
+    /** Arguments: a JSON array of {@link Scenario}, one of {@link MemberConfig}, and the file for the results. */
+    public static void main(String[] arguments) {
+        MemberProcess.exitWithParent();
+        int exit = 1;
+        try {
+            List<Scenario> scenarios = List.of(JSON.readValue(arguments[0], Scenario[].class));
+            InProcessCluster cluster = InProcessCluster.start(
+                    RaftLibrary.named(scenarios.get(0).contender()),
+                    List.of(JSON.readValue(arguments[1], MemberConfig[].class)),
+                    scenarios.get(0).setup());
+            boolean isAlone = !scenarios.get(0).setup().processes();
+            if (!isAlone) {
+                cluster.awaitLeadership();
+                claimMeasurement(Path.of(arguments[2] + ".leader"));
+            }
+            JSON.writeValue(Path.of(arguments[2]).toFile(), measure(scenarios, cluster));
+            if (isAlone && scenarios.get(0).setup().groups() == 0) { // hundreds of groups may take minutes
+                cluster.close(); // Otherwise, another process would become leader and report that as a failure.
+            }
+            exit = 0;
+        } catch (Exception | LinkageError e) {
+            LOG.error("measurement failed", e);
+        }
+        // Some libraries leave threads running that would keep the JVM alive.
+        System.exit(exit);
+    }
+
+    private static void claimMeasurement(Path claim) throws IOException {
+        try {
+            Files.createFile(claim);
+        } catch (FileAlreadyExistsException e) {
+            throw new IllegalStateException("the leader changed, and the load cannot follow it to another process", e);
+        }
+    }
+
+    /** Measures scenarios that differ only in their load on one cluster. Several share one warm-up in equal parts. */
+    public static List<Measurement> measure(List<Scenario> scenarios, InProcessCluster cluster) throws Exception {
+        Scenario scenario = scenarios.get(0);
+        RaftLibrary library = RaftLibrary.named(scenario.contender());
+        Workload workload = Workload.of(scenario);
+        Member leader = cluster.awaitLeader(workload.command(0));
+        if (scenario.setup().filled()
+                || workload.hasReads()
+                || scenario.workload().equals(Workload.IDLE)) {
+            // Gives reads values to find. Before an idle run, it also gets the code compiled.
+            LoadGenerator.sendEach(
+                    (key, done) -> leader.submit(workload.command((int) key), done),
+                    scenario.keys(),
+                    CONCURRENT_WHILE_FILLING);
+        }
+        Leadership leadership =
+                new Leadership(workload.to(leader), () -> workload.to(cluster.awaitLeader(workload.command(0))));
+        boolean isShared = scenarios.size() > 1;
+        if (isShared) {
+            for (Scenario each : scenarios) {
+                Window part = Window.startingNow(0, each.warmUpMillis() / scenarios.size());
+                var unused = run(each, generators(library, each, leadership), part);
+            }
+        }
+        List<Measurement> results = new ArrayList<>();
+        for (Scenario each : scenarios) {
+            int changesBefore = leadership.changes();
+            Window window = Window.startingNow(isShared ? SETTLE_MILLIS : each.warmUpMillis(), each.windowMillis());
+            results.add(run(each, generators(library, each, leadership), window)
+                    .withLeaderChanges(leadership.changes() - changesBefore));
+            cluster.requireNoFailure();
+        }
+        return results;
+    }
+
+    /** In a closed loop, the client threads that the library needs share the requests in flight. */
+    private static List<LoadGenerator> generators(RaftLibrary library, Scenario scenario, Leadership leadership) {
+        if (scenario.workload().equals(Workload.IDLE)) {
+            return List.of();
+        }
+        if (scenario.rate() > 0) {
+            return List.of(new LoadGenerator.FixedRate(leadership, scenario.rate()));
+        }
+        int threads = Math.min(library.submitters(), scenario.outstanding());
+        List<LoadGenerator> generators = new ArrayList<>();
+        for (int i = 0; i < threads; i++) {
+            int remainder = i < scenario.outstanding() % threads ? 1 : 0;
+            int concurrent = scenario.outstanding() / threads + remainder;
+            generators.add(new LoadGenerator.ClosedLoop(leadership, concurrent));
+        }
+        return generators;
+    }
+
+    private static Measurement run(Scenario scenario, List<LoadGenerator> generators, Window window) throws Exception {
+        ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "load"));
+        try {
+            List<Future<Latencies>> running = new ArrayList<>();
+            for (LoadGenerator generator : generators) {
+                running.add(threads.submit(() -> generator.run(window)));
+            }
+            TimeUnit.NANOSECONDS.sleep(window.begin() - System.nanoTime());
+            ProcessCosts before = ProcessCosts.now(scenario.setup());
+            TimeUnit.NANOSECONDS.sleep(window.end() - System.nanoTime());
+            ProcessCosts costs = ProcessCosts.now(scenario.setup()).since(before);
+            Latencies latencies = new Latencies();
+            for (Future<Latencies> each : running) {
+                latencies.add(each.get());
+            }
+            return Measurement.of(scenario, latencies, costs);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+}
