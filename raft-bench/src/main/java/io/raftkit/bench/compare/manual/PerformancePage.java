@@ -56,7 +56,9 @@ public final class PerformancePage {
             values.put(section.name() + ".command", wrap(section.commandLine()));
         }
         tables = new PerformanceTables(figures, outputs);
-        tables.all().forEach((name, table) -> values.put(name, markdown(table)));
+        tables.all().forEach((name, table) -> values.put(name, markdown(Rounding.of(table))));
+        tables.inText()
+                .forEach((name, value) -> values.put(name, value > 0 ? Rounding.of(Figures.text("%.2f", value)) : "?"));
         hasChart = !figures.getOrDefault("writes", Figures.of(List.of()))
                 .measurements()
                 .isEmpty();

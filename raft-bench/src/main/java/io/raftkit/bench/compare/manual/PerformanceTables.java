@@ -11,10 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
-import java.util.function.IntToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The tables of {@code docs/PERFORMANCE.md} and the README, from the results of the sections. */
@@ -63,7 +61,6 @@ final class PerformanceTables {
         tables.put("groups", groups());
         tables.put("latency", latency());
         tables.put("snapshots", snapshots());
-        tables.put("aims", aims());
         tables.put("readme", readme());
         Stream.of("idle", "failover", "servers", "join", "transport").forEach(name -> tables.put(name, printed(name)));
         return tables;
@@ -275,67 +272,15 @@ final class PerformanceTables {
                 .orElse(Double.NaN);
     }
 
-    /** For an aim that covers several numbers of concurrent requests, the figure is the worst one. */
-    private TextTable aims() {
-        Figures writes = of("writes");
-        Figures far = withRoundTrip(FAR_MILLIS);
-        IntToDoubleFunction toPeer = count -> toBestPeer(writes, OWN, count).median();
-        IntToDoubleFunction p99ToPeer = count -> writes.only(OWN).at(count).p99Millis()
-                / writes.peers().at(count).lowestP99Millis();
+    /** The figures in the text of the page, by their names in its template. */
+    Map<String, Double> inText() {
         double written = of("long")
                 .median(each -> each.writtenBytesPerOperation()
                         / (each.scenario().members()
                                 * (ENTRY_OVERHEAD + each.scenario().valueBytes())));
         double toEtcd = printedNumber("servers", "warming up RaftKit, 10 of .*: (\\d+) puts/s")
                 / printedNumber("servers", "etcd, put +\\| +(\\d+)");
-        return new TextTable()
-                .row("with default settings", "aim", "at the worst load", "met")
-                .row(atLeast("writes relative to the best peer, 1 concurrent", 1.5, least(toPeer, 1)))
-                .row(atLeast("the same, 16 to 256", 2.5, least(toPeer, 16, 64, 256)))
-                .row(atLeast("the same, 1024 and 4096", 3, least(toPeer, 1024, 4096)))
-                .row(atMost("p99 relative to the peers' lowest, from 64 on", 0.5, most(p99ToPeer, 64, 256, 1024, 4096)))
-                .row(atLeast(
-                        "linearizable reads relative to the best peer",
-                        1,
-                        least(count -> toBestPeer(of("reads"), OWN, count).median(), 1, 16, 64, 256, 1024, 4096)))
-                .row(atLeast(
-                        "writes to a million keys, relative to no snapshots",
-                        0.75,
-                        least(count -> toNone(of("million"), count), 64, 1024)))
-                .row(atMost(
-                        "bytes written for each byte of log, a minute at 1024",
-                        1.2,
-                        written > 0 ? written : Double.NaN))
-                .row(atLeast("the server's puts in seconds 10 to 15, relative to etcd", 1, toEtcd))
-                .row(atMost(
-                        "round trips of 20 ms that one write takes",
-                        1.15,
-                        far.at(1).p50Millis() / FAR_MILLIS))
-                .row(atLeast(
-                        "4096 concurrent writes at 20 ms, relative to 4096 in each round trip",
-                        0.5,
-                        far.at(4096).perSecond() / (4096 * 1000.0 / FAR_MILLIS)));
-    }
-
-    private static double least(IntToDoubleFunction figure, int... outstanding) {
-        return IntStream.of(outstanding).mapToDouble(figure).min().orElseThrow();
-    }
-
-    private static double most(IntToDoubleFunction figure, int... outstanding) {
-        return IntStream.of(outstanding).mapToDouble(figure).max().orElseThrow();
-    }
-
-    private static List<String> atLeast(String name, double aim, double measured) {
-        return aim(name, "≥ " + text(RATIO, aim), measured, measured >= aim);
-    }
-
-    private static List<String> atMost(String name, double aim, double measured) {
-        return aim(name, "≤ " + text(RATIO, aim), measured, measured <= aim);
-    }
-
-    private static List<String> aim(String name, String aim, double measured, boolean isMet) {
-        String verdict = isMet ? "yes" : "no";
-        return List.of(name, aim, text(RATIO, measured), Double.isNaN(measured) ? "not measured" : verdict);
+        return Map.of("written", written, "cold", toEtcd);
     }
 
     private TextTable readme() {

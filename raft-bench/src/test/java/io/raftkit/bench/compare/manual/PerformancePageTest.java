@@ -107,17 +107,15 @@ class PerformancePageTest {
         assertThat(page)
                 .doesNotContainIgnoringCase("not measured")
                 .contains("| `raftkit-no-snapshots`: settings of raftkit-no-snapshots | 150,000 |")
-                .contains("| **`raftkit` relative to the best peer** | 2.40 |")
-                .contains("| 100 groups | 1024 | 120,000 | 1.00 | 2.40 |")
+                .contains("| **`raftkit` relative to the best peer** | 2.4 |")
+                .contains("| 100 groups | 1024 | 120,000 | 1.0 | 2.4 |")
                 .contains("| the same with a million keys | 0.80 |")
-                .contains("1 concurrent | ≥ 1.50 | 2.40 | yes |", "16 to 256 | ≥ 2.50 | 2.40 | no |")
-                .contains("from 64 on | ≤ 0.50 | 1.00 | no |", "a minute at 1024 | ≤ 1.20 | 1.10 | yes |")
-                .contains("to etcd | ≥ 1.00 | 1.50 | yes |", "each round trip | ≥ 0.50 | 0.59 | yes |")
-                .contains("settings of raftkit-rocksdb | 80,000 | 0.67 | 2.00 |");
+                .contains("reaches 1.5 times the puts", "writes 1.1 bytes to disk", "| 2,000 (1,900 to 2,100) |")
+                .contains("settings of raftkit-rocksdb | 80,000 | 0.67 | 2.0 |");
         assertThat(page.lines()).hasSizeLessThanOrEqualTo(213);
         assertThat(Files.readString(root.resolve("README.md")))
                 .startsWith("before\n<!-- figures -->\n")
-                .contains("| writes, 64 concurrent | 120,000/s, p99 23.0 ms |", "median 205 ms", "takes 0.15 ms")
+                .contains("| writes, 64 concurrent | 120,000/s, p99 23 ms |", "median 210 ms", "takes 0.15 ms")
                 .doesNotContain("old")
                 .endsWith("<!-- end of figures -->\nafter\n");
         assertThat(DocumentBuilderFactory.newInstance()
@@ -152,7 +150,7 @@ class PerformancePageTest {
         otherLoads.addAll(List.of(1.0, 50.0, 50.0, 50.0));
         results().measure(section("lease"), this::run, LIMITS);
         assertThat(results().isComplete(section("lease"))).isFalse();
-        assertThat(publish()).doesNotContain("120,000", "| yes |").contains("Not measured.");
+        assertThat(publish()).doesNotContain("120,000").contains("Not measured.", "reaches ? times");
 
         started.clear();
         results().measure(section("lease"), this::run, LIMITS);
