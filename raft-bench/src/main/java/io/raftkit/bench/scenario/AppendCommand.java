@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -28,6 +29,9 @@ public final class AppendCommand implements Callable<Integer> {
     /** Until the JIT compiler has compiled most of the code. Otherwise, the first results would be too slow. */
     private static final int COMPILATION_ROUNDS = 1000;
 
+    @Mixin
+    private Trial trial = new Trial();
+
     @Parameters(index = "0", arity = "0..1", paramLabel = "DIR", description = "Parent directory of the data.")
     private String dir = ScratchDirectory.PARENT;
 
@@ -41,7 +45,7 @@ public final class AppendCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        var unused = measure(SIZES[0], BATCHES[1], COMPILATION_ROUNDS);
+        var unused = measure(SIZES[0], BATCHES[1], trial.choose(COMPILATION_ROUNDS, 1));
         System.out.println("| payload | batch | target | median us/write | entries/s | speed relative to file |");
         System.out.println("| --- | --- | --- | --- | --- | --- |");
         for (int size : SIZES) {
@@ -81,7 +85,7 @@ public final class AppendCommand implements Callable<Integer> {
                         return (double) (System.nanoTime() - begin);
                     });
                 }
-                return Turns.of(WARM_UP_ROUNDS, count, writes);
+                return Turns.of(trial.choose(WARM_UP_ROUNDS, 0), count, writes);
             } finally {
                 for (AppendTarget target : targets) {
                     target.close();

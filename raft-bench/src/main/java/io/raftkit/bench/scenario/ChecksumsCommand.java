@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.DoubleStream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -29,6 +30,9 @@ public final class ChecksumsCommand implements Callable<Integer> {
     private static final int ROUNDS = 20;
     private static final long TURN_MILLIS = 150;
     private static final Bytes RESULT = Bytes.wrap(new byte[32]);
+
+    @Mixin
+    private Trial trial = new Trial();
 
     @Parameters(
             index = "0",
@@ -58,13 +62,13 @@ public final class ChecksumsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static double[] measurePair(boolean isInMemory, boolean isFirstOn) throws Exception {
+    private double[] measurePair(boolean isInMemory, boolean isFirstOn) throws Exception {
         try (ScratchDirectory scratch = ScratchDirectory.in(ScratchDirectory.PARENT);
                 LocalCluster first = start(isInMemory, scratch.path().resolve("first"), isFirstOn);
                 LocalCluster second = start(isInMemory, scratch.path().resolve("second"), !isFirstOn)) {
             Turns rates = Turns.of(
-                    WARM_UP_ROUNDS,
-                    ROUNDS,
+                    trial.choose(WARM_UP_ROUNDS, 0),
+                    trial.choose(ROUNDS, 1),
                     List.of(
                             Turns.closedLoop(first.writes(Samples.command()), CONCURRENT, TURN_MILLIS),
                             Turns.closedLoop(second.writes(Samples.command()), CONCURRENT, TURN_MILLIS)));

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import net.jpountz.lz4.LZ4Factory;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /**
  * Compresses snapshots chunk by chunk with zstd at two levels and with LZ4. Prints the compressed size in percent, and
@@ -25,6 +26,9 @@ public final class CompressionCommand implements Callable<Integer> {
     private static final int ROUNDS = 7;
     private static final double MIB = 1 << 20;
     private static final double NANOS = 1e9;
+
+    @Mixin
+    private Trial trial = new Trial();
 
     @Override
     public Integer call() throws Exception {
@@ -108,12 +112,12 @@ public final class CompressionCommand implements Callable<Integer> {
         };
     }
 
-    private static void measure(Codec codec, String name, byte[] state) {
+    private void measure(Codec codec, String name, byte[] state) {
         byte[][] stored = new byte[STATE_BYTES / CHUNK_BYTES][];
         byte[] target = new byte[2 * CHUNK_BYTES];
         double compression = 0;
         double decompression = 0;
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < trial.choose(ROUNDS, 1); round++) {
             long begun = System.nanoTime();
             for (int i = 0; i < stored.length; i++) {
                 stored[i] = Arrays.copyOf(target, codec.compress(state, i * CHUNK_BYTES, target));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /**
  * Measures writes through a session and through a client, relative to {@code propose}. They take short turns on one
@@ -21,6 +22,9 @@ public final class SessionsCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int ROUNDS = 41;
     private static final long TURN_MILLIS = 300;
+
+    @Mixin
+    private Trial trial = new Trial();
 
     @Override
     public Integer call() throws Exception {
@@ -37,13 +41,12 @@ public final class SessionsCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static void compare(LocalCluster cluster, AdapterFactory state, String kind, int concurrent)
-            throws Exception {
+    private void compare(LocalCluster cluster, AdapterFactory state, String kind, int concurrent) throws Exception {
         try (Operations other = new Operations(kind, state, 1, Samples.COMMAND_BYTES)) {
             Leadership leadership = cluster.leadership(Samples.command(), other::to);
             Turns rates = Turns.of(
                     0,
-                    ROUNDS,
+                    trial.choose(ROUNDS, 1),
                     List.of(
                             Turns.closedLoop(leadership, concurrent, TURN_MILLIS),
                             Turns.closedLoop(cluster.writes(Samples.command()), concurrent, TURN_MILLIS)));

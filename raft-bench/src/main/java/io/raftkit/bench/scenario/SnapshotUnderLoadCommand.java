@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -43,7 +44,7 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
     private static final int INTERRUPTIONS = 20;
     private static final int CLIENTS = 64;
     private static final int TRANSFERS = 5;
-    private static final long MILLIS_BEFORE = 20_000;
+    private static final int MILLIS_BEFORE = 20_000;
     private static final long TIMEOUT_SECONDS = 300;
 
     /** Few enough to be applied in a fraction of an election timeout. */
@@ -59,6 +60,9 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
 
     private static final double MIB = 1 << 20;
     private static final double NANOS = 1e9;
+
+    @Mixin
+    private Trial trial = new Trial();
 
     @Parameters(
             index = "0",
@@ -144,10 +148,11 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
      */
     private RaftNode measureLoad() throws Exception {
         LoadGenerator load = new LoadGenerator.ClosedLoop(cluster.writes(PagesStateMachine::write), CLIENTS);
-        load.run(Window.startingNow(0, MILLIS_BEFORE / 2));
+        int millis = trial.choose(MILLIS_BEFORE, 1000);
+        load.run(Window.startingNow(0, millis / 2));
         long heapBefore = Heap.liveBytes();
-        Latencies before = load.run(Window.startingNow(0, MILLIS_BEFORE));
-        double rateBefore = before.count() * 1e3 / MILLIS_BEFORE;
+        Latencies before = load.run(Window.startingNow(0, millis));
+        double rateBefore = before.count() * 1e3 / millis;
         print("commits before the snapshot", rateBefore, "per second");
         print("commit p99 before the snapshot", p99Millis(before), "ms");
         double indexPerCommit = (Heap.liveBytes() - heapBefore) / (double) before.count();
@@ -205,8 +210,8 @@ public final class SnapshotUnderLoadCommand implements Callable<Integer> {
     /** Measures transfers and file copies in turns, because the speed of a disk changes over time. */
     private void measureTransfers(Path scratch) throws Exception {
         Snapshot taken = snapshotOnEachMember();
-        double[] ratios = new double[TRANSFERS];
-        for (int i = 0; i < TRANSFERS; i++) {
+        double[] ratios = new double[trial.choose(TRANSFERS, 1)];
+        for (int i = 0; i < ratios.length; i++) {
             double copy = TcpFileCopy.bytesPerSecond(scratch, stateBytes);
             traffic.reset();
             long begun = System.nanoTime();

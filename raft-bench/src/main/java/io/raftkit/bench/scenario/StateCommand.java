@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -42,6 +43,9 @@ public final class StateCommand implements Callable<Integer> {
             .snapshotEntries(Long.MAX_VALUE)
             .snapshotLogBytes(Long.MAX_VALUE)
             .build();
+
+    @Mixin
+    private Trial trial = new Trial();
 
     @Parameters(
             index = "0",
@@ -84,7 +88,9 @@ public final class StateCommand implements Callable<Integer> {
 
     private void compare(String name, LocalCluster disk, LocalCluster heap, LongSupplier keys) throws Exception {
         Turns rates = Turns.of(
-                0, ROUNDS, List.of(() -> perSecond(disk, keys, COMMIT_SECONDS), () -> perSecond(heap, keys, 0)));
+                0,
+                trial.choose(ROUNDS, 1),
+                List.of(() -> perSecond(disk, keys, trial.choose(COMMIT_SECONDS, 0)), () -> perSecond(heap, keys, 0)));
         double[] ratios = rates.ratios(0, 1);
         System.out.printf(
                 Locale.ROOT,

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -30,6 +31,9 @@ public final class TransportCommand implements Callable<Integer> {
 
     private static final OperatingSystemMXBean SYSTEM =
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+
+    @Mixin
+    private Trial trial = new Trial();
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "ROUNDS", converter = Positive.class, description = "Rounds.")
     private int rounds = 40;
@@ -61,7 +65,7 @@ public final class TransportCommand implements Callable<Integer> {
                 links.add(link);
                 turns.addAll(measurements(link));
             }
-            Turns nanos = Turns.of(WARM_UP_ROUNDS, rounds, turns);
+            Turns nanos = Turns.of(trial.choose(WARM_UP_ROUNDS, 0), rounds, turns);
             for (int i = 0; i < links.size(); i++) {
                 int stream = 3 * i;
                 int roundTrip = stream + 2;
