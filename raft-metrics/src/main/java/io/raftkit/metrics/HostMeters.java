@@ -1,7 +1,6 @@
 package io.raftkit.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -13,7 +12,6 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.ServerRole;
 import io.raftkit.spi.NodeObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,8 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
-import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The meters of a {@link HostMetrics} in one registry. */
@@ -40,6 +36,7 @@ final class HostMeters implements HostListener {
     private final RaftHost host;
     private final MeterRegistry registry;
     private final Tags tags;
+    private final CommonGauges gauges;
     private final MeterObserver recorder;
     private final Counter averageLeaderChanges;
     private final Counter leaderChanges;
@@ -61,35 +58,12 @@ final class HostMeters implements HostListener {
         this.averageLeaderChanges = counter("raftkit.leader.changes");
         this.leaderChanges = counter("raftkit.groups.leader.changes");
         recorder.serversAre(Set.of());
-        bindHealth();
-        meters.add(gauge("term", null, Tags.empty(), all -> all.highestTerm));
-        meters.add(gauge("groups.quiet", null, Tags.empty(), all -> all.quiet));
-        meters.add(gauge("sessions", null, Tags.empty(), all -> all.sessions));
-        meters.add(gauge("log.index", null, Tags.of("position", "last"), all -> all.last));
-        meters.add(gauge("log.index", null, Tags.of("position", "committed"), all -> all.committed));
-        meters.add(gauge("log.index", null, Tags.of("position", "applied"), all -> all.applied));
-        meters.add(gauge("log.index", null, Tags.of("position", "snapshot"), all -> all.snapshot));
-        meters.add(difference(host.id()));
-        QUEUES.forEach(name -> meters.addAll(queue(name, "")));
-    }
-
-    /** The meters that a node has too stay 0 or 1, so that alarms and dashboards hold for both. */
-    private void bindHealth() {
-        for (ServerRole role : ServerRole.values()) {
-            Tags of = Tags.of("role", RaftMetrics.nameOf(role));
-            meters.add(flag("role", of, all -> all.inRole(role) > 0));
-            meters.add(gauge("groups", null, of, all -> all.inRole(role)));
-        }
-        for (Cause cause : Cause.values()) {
-            if (cause != Cause.NONE) {
-                Tags of = Tags.of("cause", RaftMetrics.nameOf(cause));
-                meters.add(flag("problem", of, all -> all.withCause(cause) > 0));
-                meters.add(gauge("groups.troubled", null, of, all -> all.withCause(cause)));
-            }
-        }
-        meters.add(flag("live", Tags.empty(), all -> host.failure().isEmpty()));
-        meters.add(flag("ready", Tags.empty(), all -> host.failure().isEmpty() && all.mostAreReady()));
-        meters.add(flag("disk.full", Tags.empty(), all -> all.isDiskFull));
+        gauges = new CommonGauges(registry, tags, Descriptions::onHost, this::totals);
+        meters.addAll(gauges.own(host.id(), () -> host.failure().isEmpty()));
+        QUEUES.forEach(name -> meters.addAll(gauges.queue(name, "")));
+        meters.addAll(gauges.byRole("groups", count -> count));
+        meters.addAll(gauges.byCause("groups.troubled", count -> count));
+        meters.add(gauges.gauge("groups.quiet", null, Tags.empty(), all -> all.quiet));
     }
 
     MeterObserver recorder() {
@@ -108,7 +82,7 @@ final class HostMeters implements HostListener {
         latest = null;
         if (!hasCertificate && node.gauges().certificateExpiry().isPresent()) {
             hasCertificate = true;
-            meters.add(gauge("certificate.expiry", "seconds", Tags.empty(), all -> all.certificateExpiry));
+            meters.add(gauges.certificate());
         }
         node.observe(observer);
     }
@@ -146,7 +120,7 @@ final class HostMeters implements HostListener {
     private void retain(NodeId peer) {
         if (groupsOfPeer.merge(peer, 1, Integer::sum) == 1) {
             latest = null;
-            metersOfPeer.put(peer, peer(peer));
+            metersOfPeer.put(peer, gauges.peer(peer));
             recorder.serversAre(Set.copyOf(groupsOfPeer.keySet()));
         }
     }
@@ -157,40 +131,6 @@ final class HostMeters implements HostListener {
             Objects.requireNonNull(metersOfPeer.remove(peer)).forEach(registry::remove);
             recorder.serversAre(Set.copyOf(groupsOfPeer.keySet()));
         }
-    }
-
-    private List<Meter> peer(NodeId id) {
-        Tags peer = Tags.of("peer", id.value());
-        List<Meter> added = new ArrayList<>(queue("sending", id.value()));
-        added.add(flag("peer.connected", peer, all -> all.peer(id).isConnected));
-        added.add(difference(id));
-        added.add(gauge("follower.lag.entries", "entries", peer, all -> all.peer(id).missingEntries));
-        added.add(gauge("follower.lag.bytes", "bytes", peer, all -> all.peer(id).missingBytes));
-        added.add(gauge("follower.lag", "seconds", peer, all -> all.peer(id).longestLagNanos / 1e9));
-        return added;
-    }
-
-    private Meter difference(NodeId id) {
-        return gauge("difference.index", null, Tags.of("server", id.value()), all -> all.difference(id));
-    }
-
-    private List<Meter> queue(String name, String peer) {
-        Tags of = Tags.of("queue", name, "peer", peer);
-        return List.of(
-                gauge("queue", "bytes", of, all -> all.queue(name, peer).bytes()),
-                gauge("queue.limit", "bytes", of, all -> all.queue(name, peer).maxBytes()));
-    }
-
-    private Meter flag(String name, Tags more, Predicate<Totals> condition) {
-        return gauge(name, null, more, all -> condition.test(all) ? 1 : 0);
-    }
-
-    private Meter gauge(String name, @Nullable String unit, Tags more, ToDoubleFunction<Totals> value) {
-        return Gauge.builder("raftkit." + name, () -> value.applyAsDouble(totals()))
-                .description(Descriptions.onHost("raftkit." + name))
-                .baseUnit(unit)
-                .tags(tags.and(more))
-                .register(registry);
     }
 
     private Counter counter(String name) {

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The values of all groups of a host, combined in one pass. Reading them sends no message and wakes no group. */
+/** The values of a node, or of all groups of a host combined. Reading them sends no message and wakes no group. */
 final class Totals {
     /** What the groups know about another host. */
     static final class Peer {
@@ -46,6 +46,13 @@ final class Totals {
     /** In a sum, the empty queues of other groups would hide one that is full. */
     private final Map<QueueName, Queue> fullest = new HashMap<>();
 
+    /** The values of one node. Unlike a group in the sums of a host, it keeps them when it has stopped. */
+    static Totals of(RaftNode node) {
+        Totals totals = new Totals();
+        totals.add(node, node.health());
+        return totals;
+    }
+
     /** Adds groups that have no running node here. */
     void addAbsent(int count, Cause cause) {
         groups += count;
@@ -54,10 +61,14 @@ final class Totals {
 
     void add(RaftNode node) {
         NodeHealth health = node.health();
-        if (!health.isLive()) {
+        if (health.isLive()) {
+            add(node, health);
+        } else {
             addAbsent(1, Cause.STOPPED);
-            return;
         }
+    }
+
+    private void add(RaftNode node, NodeHealth health) {
         NodeStatus status = node.status();
         groups++;
         roles.merge(status.role(), 1, Integer::sum);
