@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class ModelTest {
     private static final int SEEDS = 300;
-    private static final int STEPS = 100;
+    private static final int STEPS = 120;
 
     /** The expected state after a write. */
     private record State(HardState hardState, LogId base, List<LogEntry> entries) {

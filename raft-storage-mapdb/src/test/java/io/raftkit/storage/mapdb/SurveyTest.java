@@ -173,7 +173,7 @@ class SurveyTest {
             log.loop.runAll();
             Map<String, Bytes> before = Harness.content(directory);
             assertThat(survey().isSound()).isTrue();
-            assertThat(survey().shape().base().index()).isBetween(1L, 12L);
+            assertThat(survey().shape().base().index()).isEqualTo(12);
             assertThat(Harness.content(directory)).isEqualTo(before);
         }
     }

@@ -7,10 +7,10 @@ import io.raftkit.Session;
 import io.raftkit.cli.Main;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.Held;
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Repeated;
 import io.raftkit.examples.ondisk.Scores;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
@@ -111,6 +111,7 @@ class CommandLineIT {
         assertThat(raftkit("recover", "--data", data("n3"), "--yes")).contains("Node n3 is the only member");
         beginClusterWith("n3", "n1", "n4");
         assertThat(increment("n4")).isEqualTo(count + 1);
+        assertThat(at("n3", "status").lines()).hasSize(4);
     }
 
     private void replaceThirdMember() throws Exception {

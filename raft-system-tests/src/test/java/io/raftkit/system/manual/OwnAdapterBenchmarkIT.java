@@ -34,8 +34,8 @@ class OwnAdapterBenchmarkIT {
     private static final String EXEC = "<plugin><groupId>org.codehaus.mojo</groupId>"
             + "<artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>";
 
-    /** Shortens the run. Its results mean nothing. */
-    private static final String BRIEFLY = " -wi 0 -i 1 -r 1 -jvmArgsAppend -XX:TieredStopAtLevel=1 -rf json";
+    /** Shortens the run. Without a warm-up, the first request of a cold JVM can take all of the measured second. */
+    private static final String BRIEFLY = " -wi 1 -w 1 -i 1 -r 1 -jvmArgsAppend -XX:TieredStopAtLevel=1 -rf json";
 
     @Test
     void ownLogStoreIsMeasuredBesideMapDb(@TempDir Path directory) throws Exception {
@@ -68,8 +68,8 @@ class OwnAdapterBenchmarkIT {
         String printed = maven.run(project, arguments);
 
         assertThat(printed)
-                .containsPattern("log=com.example.FileAdapters +\\| throughput +\\| +[0-9,.]+ requests/s")
-                .containsPattern("log=mapdb +\\| throughput +\\| +[0-9,.]+ requests/s");
+                .containsPattern("log=com.example.FileAdapters +\\| throughput +\\| +[1-9][0-9,.]* requests/s")
+                .containsPattern("log=mapdb +\\| throughput +\\| +[1-9][0-9,.]* requests/s");
         assertThat(project.resolve("jmh-result.json")).content().contains("\"machine\"", "\"cpuTime\"");
         assertThat(project.resolve("target/bench-data")).isEmptyDirectory();
     }
