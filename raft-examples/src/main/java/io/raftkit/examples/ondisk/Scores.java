@@ -21,10 +21,14 @@ public final class Scores extends MapDbStateMachine {
 
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
-        String text = command.toUtf8();
-        int space = text.indexOf(' ');
-        long points = Long.parseLong(text.substring(space + 1));
-        return Bytes.utf8(String.valueOf(scores.merge(text.substring(0, space), points, Long::sum)));
+        String[] words = command.toUtf8().split(" ", 2);
+        long points;
+        try {
+            points = Long.parseLong(words.length == 2 ? words[1] : "");
+        } catch (NumberFormatException e) {
+            return Bytes.utf8("expected a name and a number"); // an exception would stop all nodes
+        }
+        return Bytes.utf8(String.valueOf(scores.merge(words[0], points, Long::sum)));
     }
 
     @Override
