@@ -2,6 +2,7 @@ package io.raftkit.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -119,22 +120,20 @@ class FencedFileIT {
     }
 
     /** Waits until so many processes, whose names begin like this, have written after a line. */
-    private void awaitWrites(int writers, String name, Path file, int line) throws IOException, InterruptedException {
-        for (int i = 0; i < 1_800; i++) {
-            List<Line> lines = read(file);
-            if (lines.stream()
-                            .skip(line)
-                            .map(Line::writer)
-                            .filter(writer -> writer.startsWith(name))
-                            .distinct()
-                            .count()
-                    >= writers) {
-                return;
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
+    private void awaitWrites(int writers, String name, Path file, int line) throws IOException {
+        try {
+            Eventually.holds(
+                    "writes of " + writers + " processes " + name,
+                    () -> read(file).stream()
+                                    .skip(line)
+                                    .map(Line::writer)
+                                    .filter(writer -> writer.startsWith(name))
+                                    .distinct()
+                                    .count()
+                            >= writers);
+        } catch (AssertionError e) {
+            throw new AssertionError(e.getMessage() + ": " + Files.readString(directory.resolve("output")), e);
         }
-        throw new AssertionError("no writes of " + writers + " processes " + name + " after 180 s: "
-                + Files.readString(directory.resolve("output")));
     }
 
     private static void check(List<Line> lines) {

@@ -8,6 +8,7 @@ import io.raftkit.client.ClientOptions;
 import io.raftkit.client.ClientPort;
 import io.raftkit.client.ClientPortOptions;
 import io.raftkit.client.RaftClient;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Endpoint;
 import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -86,12 +87,8 @@ class OverClientIT {
                 Coordination reader = Coordination.on(client)) {
             LeaseWatch watch = new LeaseWatch(reader);
             watch.heard(Messages.write(new TimeLeft("lease/job", 7, 1)::writeTo));
-            while (watch.measured("lease/job") != 7) {
-                Thread.sleep(1);
-            }
-            while (watch.measured("lease/job") == 7) { // until its first report has been refused
-                Thread.sleep(10);
-            }
+            Eventually.holds("the lease is measured", () -> watch.measured("lease/job") == 7);
+            Eventually.holds("its first report is refused", () -> watch.measured("lease/job") != 7);
         }
     }
 

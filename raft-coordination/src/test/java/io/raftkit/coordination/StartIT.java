@@ -3,6 +3,7 @@ package io.raftkit.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,10 +49,8 @@ class StartIT {
                     "n2=memory:2",
                     "n3=memory:3"));
         }
-        for (int i = 0; i < 600 && !all.stream().allMatch(StartIT::hasSessions); i++) {
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
-        assertThat(all).as("clusters that use sessions after a minute").allMatch(StartIT::hasSessions);
+        Eventually.holds(
+                "all use sessions", Duration.ofMinutes(1), () -> all.stream().allMatch(StartIT::hasSessions));
         all.remove(0).close();
         try (Held held = all.get(0).lock("a").acquire(Duration.ofMinutes(1))) {
             assertThat(held.token()).isPositive();

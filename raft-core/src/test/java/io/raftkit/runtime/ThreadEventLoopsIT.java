@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.spi.EventLoop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -80,9 +81,7 @@ class ThreadEventLoopsIT {
     }
 
     private static void awaitWaiting(Thread thread) {
-        while (thread.getState() != Thread.State.TIMED_WAITING) {
-            Thread.onSpinWait();
-        }
+        Eventually.holds(thread + " waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
     }
 
     @Test

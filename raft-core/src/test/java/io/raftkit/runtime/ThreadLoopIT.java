@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -117,10 +118,8 @@ class ThreadLoopIT {
             return isEmpty;
         }
 
-        void awaitLookAfter(int look) throws InterruptedException {
-            while (looks.get() == look) {
-                Thread.sleep(1);
-            }
+        void awaitLookAfter(int look) {
+            Eventually.holds("the loop looks again", () -> looks.get() != look);
         }
     }
 

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.memory.MemorySharedLog;
 import io.raftkit.model.Bytes;
@@ -18,8 +19,6 @@ import io.raftkit.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -67,12 +66,8 @@ class HostMetricsIT {
         return nodes;
     }
 
-    private static void await(String what, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).as(what).isLessThan(Duration.ofMinutes(1));
-            LockSupport.parkNanos(1_000_000);
-        }
+    private static void await(String what, Eventually.Condition condition) {
+        Eventually.holds(what, Duration.ofMinutes(1), condition);
     }
 
     private double gauge(String name, String... tags) {

@@ -6,6 +6,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.KeyValueStore;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeStatus;

@@ -1,6 +1,7 @@
 package io.raftkit.examples;
 
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.NodeStatus;
 import java.util.List;
 import java.util.function.Function;

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.model.GroupId;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -58,11 +58,8 @@ class SharedLoopsIT {
         return CompletableFuture.supplyAsync(task, loop::execute).get(30, SECONDS);
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        for (int i = 0; i < 30_000 && !condition.getAsBoolean(); i++) {
-            Thread.sleep(1);
-        }
-        assertThat(condition.getAsBoolean()).as(what).isTrue();
+    private static void await(String what, Eventually.Condition condition) {
+        Eventually.holds(what, Duration.ofSeconds(30), condition);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftkit.RaftNode;
 import io.raftkit.error.DiskFullException;
 import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
@@ -19,6 +20,7 @@ import io.raftkit.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -96,13 +98,10 @@ class FullDiskIT {
     private boolean isLastWriteDurable() throws Exception {
         CompletableFuture<Void> last = writes.get(writes.size() - 1);
         full.drainPermits();
-        long end = System.nanoTime() + SECONDS.toNanos(LIMIT_SECONDS);
-        while (!last.isDone() && full.availablePermits() < 2) {
-            assertThat(System.nanoTime())
-                    .as("a write is neither durable nor reported to wait for space")
-                    .isLessThan(end);
-            Thread.sleep(1);
-        }
+        Eventually.holds(
+                "a write is durable or reported to wait for space",
+                Duration.ofSeconds(LIMIT_SECONDS),
+                () -> last.isDone() || full.availablePermits() >= 2);
         return last.isDone();
     }
 

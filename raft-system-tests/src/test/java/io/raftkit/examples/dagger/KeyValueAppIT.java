@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.NodeOptions;
 import io.raftkit.RaftNode;
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.ServerRole;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.nio.file.Path;

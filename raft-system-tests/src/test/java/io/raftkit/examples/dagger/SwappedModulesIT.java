@@ -8,7 +8,7 @@ import dagger.Component;
 import io.raftkit.NodeOptions;
 import io.raftkit.RaftModule;
 import io.raftkit.RaftNode;
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryLogModule;
 import io.raftkit.memory.MemorySnapshotModule;
 import io.raftkit.memory.MemoryTransportModule;

@@ -2,7 +2,7 @@ package io.raftkit.examples.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,8 +3,8 @@ package io.raftkit.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftkit.examples.Eventually;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.GroupId;
 import io.raftkit.server.RaftServer;
 import io.raftkit.testkit.contract.LoopbackPorts;

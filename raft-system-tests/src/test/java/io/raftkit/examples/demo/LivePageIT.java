@@ -3,9 +3,9 @@ package io.raftkit.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Jvm;
 import io.raftkit.examples.Main;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.File;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.raftkit.examples.maelstrom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Jvm;
 import io.raftkit.examples.Main;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.history.Call;
 import io.raftkit.testkit.history.Checker;
 import io.raftkit.testkit.history.HistoryRecorder;

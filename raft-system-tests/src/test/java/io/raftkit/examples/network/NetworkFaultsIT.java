@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.error.RaftException;
 import io.raftkit.error.RaftException.Retry;
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.kv.ReplicatedKeyValues;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.testkit.history.Call;

@@ -1,8 +1,8 @@
 package io.raftkit.examples.network;
 
 import io.raftkit.RaftNode;
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.kv.KeyValueStore;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.NodeId;
 import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.storage.mapdb.MapDbLogStore;

@@ -3,8 +3,8 @@ package io.raftkit.examples.quickstart;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.PauseMeter;
+import io.raftkit.fixtures.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.concurrent.CompletionException;

@@ -3,7 +3,7 @@ package io.raftkit.examples.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.history.Call;
 import io.raftkit.testkit.history.Checker;
 import io.raftkit.testkit.history.History;

@@ -2,7 +2,7 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;

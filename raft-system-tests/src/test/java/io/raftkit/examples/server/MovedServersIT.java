@@ -2,7 +2,7 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.transport.netty.HostPort;
 import java.nio.file.Path;

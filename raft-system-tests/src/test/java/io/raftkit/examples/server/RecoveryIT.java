@@ -2,8 +2,8 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Main;
+import io.raftkit.fixtures.Eventually;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

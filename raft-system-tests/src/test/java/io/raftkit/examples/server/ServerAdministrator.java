@@ -2,10 +2,10 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Repeated;
 import io.raftkit.examples.Repeated.Leadership;
 import io.raftkit.examples.Repeated.Refusal;
+import io.raftkit.fixtures.Eventually;
 import java.net.http.HttpResponse;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;

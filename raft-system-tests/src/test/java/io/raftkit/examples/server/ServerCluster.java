@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Repeated;
 import io.raftkit.examples.Repeated.Leadership;
 import io.raftkit.examples.Repeated.Refusal;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import io.raftkit.transport.netty.HostPort;

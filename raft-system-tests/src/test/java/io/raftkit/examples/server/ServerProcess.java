@@ -2,9 +2,9 @@ package io.raftkit.examples.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.Jvm;
 import io.raftkit.examples.Main;
+import io.raftkit.fixtures.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

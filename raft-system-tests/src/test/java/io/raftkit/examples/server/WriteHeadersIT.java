@@ -2,9 +2,9 @@ package io.raftkit.examples.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.examples.Eventually;
 import io.raftkit.examples.kv.Commands;
 import io.raftkit.examples.kv.Write;
+import io.raftkit.fixtures.Eventually;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

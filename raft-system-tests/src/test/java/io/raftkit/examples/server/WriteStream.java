@@ -1,6 +1,6 @@
 package io.raftkit.examples.server;
 
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -2,6 +2,7 @@ package io.raftkit.system.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -96,11 +96,11 @@ final class SampleInstances implements AutoCloseable {
     }
 
     /** Waits for the readiness probe, as Kubernetes does. */
-    void awaitReady(int instance) throws InterruptedException {
-        while (!isReady(instance)) {
+    void awaitReady(int instance) {
+        Eventually.holds("instance " + instance + " is ready", () -> {
             assertThat(process(instance).isAlive()).as(() -> printed(instance)).isTrue();
-            Thread.sleep(100);
-        }
+            return isReady(instance);
+        });
     }
 
     private boolean isReady(int instance) throws InterruptedException {
@@ -147,15 +147,10 @@ final class SampleInstances implements AutoCloseable {
     }
 
     /** Waits for the first run that begins after this time. */
-    Run awaitRunAfter(Instant time) throws InterruptedException {
-        while (true) {
-            Optional<Run> next =
-                    runs().stream().filter(run -> run.begin().isAfter(time)).findFirst();
-            if (next.isPresent()) {
-                return next.get();
-            }
-            Thread.sleep(25);
-        }
+    Run awaitRunAfter(Instant time) {
+        return Eventually.returns(
+                "a run after " + time,
+                () -> runs().stream().filter(run -> run.begin().isAfter(time)).findFirst());
     }
 
     @Override

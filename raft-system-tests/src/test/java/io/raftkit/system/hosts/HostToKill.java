@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;

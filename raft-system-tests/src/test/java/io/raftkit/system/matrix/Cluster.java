@@ -9,7 +9,7 @@ import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.ProposalLostException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ReadTimeoutException;
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySharedLog;
 import io.raftkit.memory.MemorySnapshotStore;

@@ -3,7 +3,7 @@ package io.raftkit.system.released;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.net.URI;

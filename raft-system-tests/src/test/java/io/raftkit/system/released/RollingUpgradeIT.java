@@ -3,7 +3,7 @@ package io.raftkit.system.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.system.released.ExampleServer.Member;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.raftkit.system.stored;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
-import io.raftkit.examples.Eventually;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;

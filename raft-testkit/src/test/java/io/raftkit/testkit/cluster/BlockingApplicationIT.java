@@ -7,6 +7,7 @@ import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
 import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -21,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -72,12 +72,8 @@ class BlockingApplicationIT {
         clusters.forEach(TestCluster::close);
     }
 
-    private static void await(String condition, BooleanSupplier holds) {
-        long end = System.nanoTime() + LIMIT.toNanos();
-        while (!holds.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("%s within %s", condition, LIMIT).isLessThan(end);
-            Thread.onSpinWait();
-        }
+    private static void await(String condition, Eventually.Condition holds) {
+        Eventually.holds(condition, LIMIT, holds);
     }
 
     private static void await(CountDownLatch latch) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.fixtures.Leaders;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -156,9 +156,10 @@ class TestClusterErrorsIT {
             List<RaftNode> two = cluster.followers().subList(0, 2);
             two.forEach(node -> doomed.add(node.id()));
             Leaders.ask(cluster::leader, leader -> leader.propose(Bytes.utf8("a")));
-            while (two.stream().anyMatch(node -> node.failure().isEmpty())) {
-                LockSupport.parkNanos(1_000_000); // a wait of the cluster would end at the first failure
-            }
+            // A wait of the cluster would end at the first failure.
+            Eventually.holds(
+                    "both fail",
+                    () -> two.stream().allMatch(node -> node.failure().isPresent()));
 
             two.forEach(node -> assertThat(cluster.awaitFailure(node.id())).hasRootCauseMessage("out of luck"));
         }

@@ -3,6 +3,7 @@ package io.raftkit.transport.netty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.consensus.Message;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
@@ -16,7 +17,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -191,13 +191,7 @@ final class TestServer implements AutoCloseable {
 
     /** Waits until {@code condition} holds. If it never does, the failure names {@code what}. */
     static void await(String what, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .as("time waited for " + what)
-                    .isLessThan(LIMIT);
-            LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
-        }
+        Eventually.holds(what, LIMIT, condition::getAsBoolean);
     }
 
     @Override
