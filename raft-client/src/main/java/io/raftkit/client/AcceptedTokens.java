@@ -1,8 +1,5 @@
 package io.raftkit.client;
 
-import io.raftkit.client.ClientPortOptions.Right;
-import io.raftkit.model.Bytes;
-import java.security.MessageDigest;
 import java.util.Collections;
 import java.util.Set;
 
@@ -39,25 +36,6 @@ public record AcceptedTokens(Set<String> toRead, Set<String> toWrite, Set<String
                     + " characters, for instance the output of 'openssl rand -hex 32'");
         }
         return Set.copyOf(tokens);
-    }
-
-    /** All comparisons always run, in constant time, so that timing reveals nothing about the tokens. */
-    Right rightOf(String shown) {
-        boolean mayRead = contains(toRead, shown);
-        boolean mayWrite = contains(toWrite, shown);
-        if (contains(toAdminister, shown)) {
-            return Right.ADMINISTER;
-        }
-        return mayWrite ? Right.WRITE : mayRead ? Right.READ : Right.NOTHING;
-    }
-
-    private static boolean contains(Set<String> tokens, String shown) {
-        byte[] bytes = Bytes.utf8(shown).toByteArray();
-        boolean isFound = false;
-        for (String token : tokens) {
-            isFound |= MessageDigest.isEqual(Bytes.utf8(token).toByteArray(), bytes);
-        }
-        return isFound;
     }
 
     /** Omits the tokens. */

@@ -1,5 +1,6 @@
 package io.raftkit.client;
 
+import io.raftkit.client.call.ClientSettings;
 import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.TlsOptions;
 import java.time.Duration;
@@ -91,29 +92,8 @@ public final class ClientOptions {
         return new ClientOptions(name, tls, isPlainTextAllowed, token, requestTimeout, most);
     }
 
-    NodeId name() {
-        return name;
-    }
-
-    @Nullable
-    TlsOptions tls() {
-        return tls;
-    }
-
-    boolean isPlainTextAllowed() {
-        return isPlainTextAllowed;
-    }
-
-    String token() {
-        return token.get();
-    }
-
-    Duration requestTimeout() {
-        return requestTimeout;
-    }
-
-    long maxPendingBytes() {
-        return maxPendingBytes;
+    ClientSettings settings() {
+        return new ClientSettings(name, tls, isPlainTextAllowed, token, requestTimeout, maxPendingBytes);
     }
 
     /** Omits the token. */

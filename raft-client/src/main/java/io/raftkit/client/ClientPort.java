@@ -12,6 +12,12 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.client.port.ClientAuthorizer;
+import io.raftkit.client.port.EventRequestQuota;
+import io.raftkit.client.port.HostTarget;
+import io.raftkit.client.port.PortTarget;
+import io.raftkit.client.port.ServedClient;
+import io.raftkit.client.protocol.Limits;
 import io.raftkit.error.TransportException;
 import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
@@ -21,7 +27,6 @@ import io.raftkit.transport.netty.wire.FrameDecoder;
 import io.raftkit.transport.netty.wire.NettyLibrary;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -47,17 +52,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * learn the one that was opened last. They learn a port on loopback only if they are on the same host.
  */
 public final class ClientPort implements AutoCloseable {
-    static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
+
     private static final int CLOSE_SECONDS = 5;
     private static final int NEWS_MILLIS = 100;
 
-    private final Served server;
+    private final PortTarget server;
     private final ClientPortOptions options;
     private final TransportLog log;
     private final EventLoopGroup loop;
     private final ConnectionSecurity security;
     private final ChannelGroup channels;
-    private final Admission admission;
+    private final ClientAuthorizer authorizer;
     private final EventRequestQuota eventQuota = new EventRequestQuota();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
@@ -67,14 +72,15 @@ public final class ClientPort implements AutoCloseable {
     /** Set by the caller of {@link #drain}, because the loop may read further requests before it runs a task. */
     private final AtomicBoolean isDraining = new AtomicBoolean();
 
-    private ClientPort(Served server, ClientPortOptions options) {
+    private ClientPort(PortTarget server, ClientPortOptions options) {
         this.server = server;
         this.options = options;
         this.log = new TransportLog(server.id() + " and its clients");
-        this.admission = new Admission(server.id(), options, log);
+        this.authorizer = new ClientAuthorizer(
+                server.id(), options.tokens(), options.tls() == null && !options.isPlainTextAllowed(), log);
         this.security = options.tls() == null
                 ? new PlainText(options.isPlainTextAllowed())
-                : options.tls().secure(server.id(), HANDSHAKE_TIMEOUT); // first, because it can fail
+                : options.tls().secure(server.id(), Limits.HANDSHAKE_TIMEOUT); // first, because it can fail
         this.loop = NettyLibrary.nioLoop(new DefaultThreadFactory("raftkit-" + server.id() + "-clients", true));
         this.channels = new DefaultChannelGroup(loop.next(), true);
     }
@@ -92,7 +98,7 @@ public final class ClientPort implements AutoCloseable {
      * @throws TransportException if it cannot listen there, or the options do not allow it
      */
     public static ClientPort open(RaftNode node, String address, ClientPortOptions options) {
-        return NettyLibrary.setUp(() -> open(new Served.Lone(node), HostPort.parse(address), options));
+        return NettyLibrary.setUp(() -> open(new PortTarget.Lone(node), HostPort.parse(address), options));
     }
 
     /** Serves the clients of all groups of a host on this machine, without TLS and tokens. */
@@ -107,10 +113,10 @@ public final class ClientPort implements AutoCloseable {
      * @throws TransportException if it cannot listen at the address, or the options do not allow it
      */
     public static ClientPort open(RaftHost host, String address, ClientPortOptions options) {
-        return NettyLibrary.setUp(() -> open(new ServedHost(host, options.hosts()), HostPort.parse(address), options));
+        return NettyLibrary.setUp(() -> open(new HostTarget(host, options.hosts()), HostPort.parse(address), options));
     }
 
-    private static ClientPort open(Served server, HostPort address, ClientPortOptions options) {
+    private static ClientPort open(PortTarget server, HostPort address, ClientPortOptions options) {
         InetSocketAddress listening = resolved(address);
         NettyLibrary.tryOut();
         ClientPort port = new ClientPort(server, options);
@@ -177,7 +183,7 @@ public final class ClientPort implements AutoCloseable {
             channel.close();
             return;
         }
-        ServedClient client = new ServedClient(server, admission, eventQuota, isDraining, log);
+        ServedClient client = new ServedClient(server, authorizer, eventQuota, isDraining, log);
         channels.add(channel);
         clients.put(channel, client);
         channel.closeFuture().addListener(closed -> clients.remove(channel));
@@ -197,7 +203,7 @@ public final class ClientPort implements AutoCloseable {
     }
 
     private void checkTokens() {
-        admission.refresh();
+        authorizer.refresh();
         Map.copyOf(clients).forEach((channel, client) -> client.checkToken(channel));
     }
 

@@ -19,14 +19,6 @@ public final class ClientPortOptions {
     /** No TLS, no tokens, up to 1,000 clients. */
     public static final ClientPortOptions DEFAULTS = new ClientPortOptions(null, false, null, 1000, null, List.of());
 
-    /** A client's permission. Each includes the earlier ones. */
-    enum Right {
-        NOTHING,
-        READ,
-        WRITE,
-        ADMINISTER
-    }
-
     private final @Nullable TlsOptions tls;
     private final boolean isPlainTextAllowed;
     private final @Nullable Supplier<AcceptedTokens> tokens;

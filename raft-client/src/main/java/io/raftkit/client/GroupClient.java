@@ -2,6 +2,10 @@ package io.raftkit.client;
 
 import io.raftkit.Consistency;
 import io.raftkit.RaftAccess;
+import io.raftkit.client.call.Calls;
+import io.raftkit.client.call.EventsCall;
+import io.raftkit.client.call.GroupAttachment;
+import io.raftkit.client.protocol.Frame;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -58,7 +62,7 @@ public final class GroupClient implements RaftAccess {
     /** The client ports of the group's members as of the last answer; before the first, the listed servers. */
     public List<Endpoint> servers() {
         return calls.servers().list().members().stream()
-                .map(ServerConnection::server)
+                .map(GroupAttachment::server)
                 .toList();
     }
 

@@ -2,6 +2,11 @@ package io.raftkit.client;
 
 import io.raftkit.Consistency;
 import io.raftkit.RaftAccess;
+import io.raftkit.client.call.Calls;
+import io.raftkit.client.call.Connections;
+import io.raftkit.client.call.EventsCall;
+import io.raftkit.client.call.GroupAttachment;
+import io.raftkit.client.protocol.Frame;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
@@ -42,7 +47,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     private final Calls calls;
 
     private RaftClient(ClientOptions options, List<Endpoint> servers) {
-        this.connections = new Connections(options, servers);
+        this.connections = new Connections(options.settings(), servers);
         this.calls = connections.calls(GroupId.DEFAULT.value());
     }
 
@@ -110,7 +115,7 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     /** The servers that this client knows: the listed ones, followed by those that it has learned from the cluster. */
     public List<Endpoint> servers() {
         return calls.servers().list().all().stream()
-                .map(ServerConnection::server)
+                .map(GroupAttachment::server)
                 .toList();
     }
 

@@ -1,7 +1,13 @@
 package io.raftkit.client;
 
 import io.raftkit.Administration;
-import io.raftkit.client.Frame.Kind;
+import io.raftkit.client.call.AnyServerCall;
+import io.raftkit.client.call.Calls;
+import io.raftkit.client.call.RemoteBackup;
+import io.raftkit.client.call.SingleCall;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.ServerReports;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
@@ -28,26 +34,26 @@ public final class RemoteAdministration implements Administration {
 
     /** Describes a server. Fails with {@code UnreachableException} at once if it does not run. */
     public CompletableFuture<ServerReport> report(NodeId server) {
-        return askOnce(server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReport.decode(reply.body()));
+        return askOnce(server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReports.decode(reply.body()));
     }
 
     /** The versions of a server; empty if it runs a release before 0.4.0. Fails like {@link #report}. */
     public CompletableFuture<Optional<ServerVersions>> versions(NodeId server) {
         return askOnce(
-                server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReport.decodeVersions(reply.body()));
+                server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReports.decodeVersions(reply.body()));
     }
 
     @Override
     public CompletableFuture<NodeStatus> status() {
-        return Question.ask(
+        return AnyServerCall.ask(
                 calls,
                 Frame.request(Kind.STATUS, Bytes.EMPTY),
-                reply -> ServerReport.decode(reply.body()).status());
+                reply -> ServerReports.decode(reply.body()).status());
     }
 
     @Override
     public CompletableFuture<Long> changeMembership(Configuration target, long expectedConfigurationIndex) {
-        return Question.ask(
+        return AnyServerCall.ask(
                 calls, new Frame(Kind.MEMBERS, 0, expectedConfigurationIndex, "", target.encode()), Frame::value);
     }
 
@@ -73,7 +79,7 @@ public final class RemoteAdministration implements Administration {
 
     @SuppressWarnings("NullAway") // null is the only value of Void
     private CompletableFuture<Void> transfer(String target) {
-        return Question.ask(calls, new Frame(Kind.TRANSFER, 0, 0, target, Bytes.EMPTY), reply -> null);
+        return AnyServerCall.ask(calls, new Frame(Kind.TRANSFER, 0, 0, target, Bytes.EMPTY), reply -> null);
     }
 
     /** Takes a snapshot on a server, and returns the index of its last entry. See {@code RaftNode.snapshot}. */

@@ -1,7 +1,15 @@
 package io.raftkit.client;
 
-import io.raftkit.client.Frame.Kind;
-import io.raftkit.client.ServedHost.Step;
+import io.raftkit.client.call.AddressBook;
+import io.raftkit.client.call.Calls;
+import io.raftkit.client.call.GroupAttachment;
+import io.raftkit.client.call.Router;
+import io.raftkit.client.call.Servers;
+import io.raftkit.client.call.SingleCall;
+import io.raftkit.client.port.HostTarget.Step;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.HostReports;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
@@ -74,7 +82,7 @@ public final class RemoteHosts {
     /** The version of RaftKit on a host that is listed or was in {@link #reports}; empty before 0.4.0. */
     public CompletableFuture<Optional<String>> version(NodeId host) {
         Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
-        return new SingleCall<>(calls, request, servers.get(host), reply -> HostReport.decodeVersion(reply.body()))
+        return new SingleCall<>(calls, request, servers.get(host), reply -> HostReports.decodeVersion(reply.body()))
                 .send();
     }
 
@@ -132,7 +140,7 @@ public final class RemoteHosts {
     /** Asks each address once. A host names its peers before it answers. On the event loop. */
     private final class Census {
         final CompletableFuture<List<HostReport>> answer = calls.newAnswer();
-        private final Set<ServerConnection> asked = new HashSet<>();
+        private final Set<GroupAttachment> asked = new HashSet<>();
         private final Map<NodeId, HostReport> reports = new TreeMap<>();
         private final long deadline = calls.deadline();
         private boolean isRefusedByAll = true;
@@ -140,7 +148,7 @@ public final class RemoteHosts {
 
         void askNewHosts() {
             servers.list().addHosts();
-            for (ServerConnection host : servers.list().all()) {
+            for (GroupAttachment host : servers.list().all()) {
                 if (asked.add(host)) {
                     pending++;
                     ask(host);
@@ -157,9 +165,9 @@ public final class RemoteHosts {
             }
         }
 
-        private void ask(ServerConnection host) {
+        private void ask(GroupAttachment host) {
             Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
-            var unused = new SingleCall<>(calls, request, host, reply -> HostReport.decode(reply.body()))
+            var unused = new SingleCall<>(calls, request, host, reply -> HostReports.decode(reply.body()))
                     .send()
                     .whenComplete((report, failure) -> servers.schedule(Duration.ZERO, () -> {
                         NodeId id = host.server().id();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.Consistency;
 import io.raftkit.Session;
+import io.raftkit.client.port.EventRequestQuota;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.ReadTimeoutException;

@@ -1,0 +1,131 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.MemberPorts;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.NodeId;
+import io.raftkit.transport.netty.HostPort;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * The addresses that a client knows apart from any group: the listed ones, and those that hosts have named as their
+ * peers. Decides which of the addresses that servers name are of use here. Changed on the event loop.
+ */
+public final class AddressBook {
+    private final List<Endpoint> listed;
+
+    /** The first address that servers have named for each listed one, if the listed one may be its alias. */
+    private final Map<NodeId, Endpoint> aliased = new HashMap<>();
+
+    /** By the host that has named them: one that shares no group with a peer any more may have an old address. */
+    private final Map<Endpoint, Map<NodeId, Endpoint>> named = new HashMap<>();
+
+    /** By host, its peers whose address it expects to hear soon. */
+    private final Map<Endpoint, List<NodeId>> awaited = new HashMap<>();
+
+    private volatile List<Endpoint> learned = List.of();
+    private final CompletableFuture<Void> firstHost = new CompletableFuture<>();
+
+    AddressBook(List<Endpoint> listed) {
+        this.listed = listed.stream().distinct().toList();
+    }
+
+    List<Endpoint> listed() {
+        return listed;
+    }
+
+    /** The hosts that are not listed. From any thread. */
+    List<Endpoint> learned() {
+        return learned;
+    }
+
+    /** Whether a server has turned out to be a host of groups. From any thread. */
+    public boolean hasHosts() {
+        return firstHost.isDone();
+    }
+
+    /** Completes when {@link #hasHosts} becomes true. */
+    public CompletableFuture<Void> firstHost() {
+        return firstHost;
+    }
+
+    /** The hosts that exist, but cannot be asked yet. */
+    public List<NodeId> withoutAddress() {
+        return awaited.values().stream()
+                .flatMap(List::stream)
+                .filter(id -> Stream.concat(listed.stream(), learned.stream())
+                        .noneMatch(each -> each.id().equals(id)))
+                .distinct()
+                .toList();
+    }
+
+    /** Takes the peers of a host; the parameters are those of {@link #unlisted}. */
+    void learnHosts(MemberPorts peers, Endpoint source, boolean isOnThisHost) {
+        Map<NodeId, Endpoint> known = named.computeIfAbsent(source, host -> new HashMap<>());
+        unlisted(peers, source, isOnThisHost).forEach(peer -> known.put(peer.id(), peer));
+        List<NodeId> silent = new ArrayList<>(peers.members());
+        peers.addresses().forEach(peer -> silent.remove(peer.id()));
+        awaited.put(source, silent);
+        learned = named.values().stream()
+                .flatMap(each -> each.values().stream())
+                .distinct()
+                .sorted(Comparator.comparing(Endpoint::toString))
+                .toList();
+        firstHost.complete(null);
+    }
+
+    /** The connection to a host has ended. */
+    void lost(Endpoint host) {
+        awaited.remove(host);
+    }
+
+    /**
+     * The addresses of a directory that this client can dial, and that are not listed.
+     *
+     * @param source the server that has sent the directory, as the client has dialled it
+     * @param isOnThisHost whether that server is on the client's host, so that loopback addresses mean the same to both
+     */
+    List<Endpoint> unlisted(MemberPorts directory, Endpoint source, boolean isOnThisHost) {
+        boolean isTranslated = directory.addresses().stream().noneMatch(each -> isSame(each, source));
+        return directory.addresses().stream()
+                .filter(address -> listed.stream().noneMatch(each -> isSame(each, address))
+                        && !isAlias(address, isTranslated)
+                        && (isOnThisHost || !isLoopback(address)))
+                .toList();
+    }
+
+    /** A client that reaches the servers through a proxy or NAT keeps to it, until a server's own address changes. */
+    private boolean isAlias(Endpoint address, boolean isTranslated) {
+        if (isTranslated && listed.stream().anyMatch(each -> each.id().equals(address.id()))) {
+            aliased.putIfAbsent(address.id(), address);
+        }
+        return address.equals(aliased.get(address.id()));
+    }
+
+    static boolean isSame(Endpoint one, Endpoint other) {
+        try {
+            return one.id().equals(other.id())
+                    && HostPort.parse(one.address())
+                            .toSocketAddress()
+                            .equals(HostPort.parse(other.address()).toSocketAddress());
+        } catch (IllegalArgumentException e) {
+            return one.equals(other);
+        }
+    }
+
+    private static boolean isLoopback(Endpoint server) {
+        try {
+            HostPort address = HostPort.parse(server.address());
+            InetAddress literal = address.toSocketAddress().getAddress();
+            return literal == null ? address.host().equals("localhost") : literal.isLoopbackAddress();
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.ReadTimeoutException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of a client's request. Once it is handed to {@link Servers#send}, it is used on the event loop. */
+abstract class Call {
+    /** The {@link #session} of all calls that belong to none. No session has this id. */
+    static final long NO_SESSION = 0;
+
+    private static final long OVERHEAD_BYTES = 256;
+
+    final Frame request;
+
+    /** Measured on the event loop's clock. */
+    final long deadline;
+
+    /** The server that must get the request; null for any. */
+    final @Nullable GroupAttachment target;
+
+    /** The server to which the request was written, so that it may have had an effect. */
+    @Nullable
+    GroupAttachment sentTo;
+
+    /** The number of the request on that connection. */
+    long number;
+
+    /** The checks of the connection since the request was written. */
+    int checksWaited;
+
+    Call(Frame request, long deadline, @Nullable GroupAttachment target) {
+        this.request = request;
+        this.deadline = deadline;
+        this.target = target;
+    }
+
+    final long bytes() {
+        return request.body().length() + OVERHEAD_BYTES;
+    }
+
+    final boolean isWatch() {
+        return request.kind() == Kind.EVENTS;
+    }
+
+    /** Whether another server may get the request although this one has not answered it. */
+    final boolean isMovable() {
+        return isWatch()
+                || (target == null
+                        && (request.kind() == Kind.COMMAND || !request.kind().hasEffect()));
+    }
+
+    /** The failure if the request was sent, and its answer has not come in time. */
+    final RaftException late(String reason) {
+        return request.kind().hasEffect() ? new OutcomeUnknownException(reason) : new ReadTimeoutException(reason);
+    }
+
+    /** The caller's future. If it is done, the caller no longer waits. */
+    abstract CompletableFuture<?> answer();
+
+    /**
+     * The open session that sends the request. Its requests keep their order, and wait beyond their deadline while
+     * their connection works: on a slow link, a copy would only queue behind them.
+     */
+    long session() {
+        return NO_SESSION;
+    }
+
+    /** Whether the request may go to the cluster that the client has reached. */
+    boolean isForThisCluster() {
+        return true;
+    }
+
+    /** The server has answered. Either this or {@link #failed} is called once. */
+    abstract void answered(Frame reply);
+
+    /** The server has refused the request, or there is no answer. */
+    abstract void failed(RaftException failure);
+}

@@ -1,0 +1,180 @@
+package io.raftkit.client.call;
+
+import io.raftkit.Consistency;
+import io.raftkit.client.protocol.FairShare;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.OverloadedException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.TransportException;
+import io.raftkit.model.Applied;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.RequestFuture;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What the calls of one group share: their memory, their futures, and the highest index in any answer. */
+@SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+public final class Calls {
+    /** The time that the event loop has to fail a call after its deadline. It knows the reason better. */
+    private static final Duration GRACE = Duration.ofMillis(500);
+
+    private final Servers servers;
+    private final ClientLink link;
+    private final BooleanSupplier isOwnThread;
+    private final AtomicLong pendingBytes = new AtomicLong();
+
+    /** The futures that must fail at their deadline even if a callback blocks the event loop. */
+    private final Map<CompletableFuture<?>, Call> limited = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean isSweepScheduled = new AtomicBoolean();
+
+    /** Written on the event loop. */
+    private volatile long lastIndex;
+
+    Calls(Servers servers) {
+        this.servers = servers;
+        this.isOwnThread = servers::isOwnThread;
+        this.link = new ClientLink(this);
+    }
+
+    /** The one link of this group's sessions. */
+    public ClientLink link() {
+        return link;
+    }
+
+    public Servers servers() {
+        return servers;
+    }
+
+    /** See {@code RaftAccess.read}. */
+    public CompletableFuture<Applied> read(Bytes query, Consistency consistency) {
+        return AnyServerCall.ask(this, new Frame(Kind.READ, 0, 0, consistency.toString(), query), Frame::applied);
+    }
+
+    public <T> CompletableFuture<T> newAnswer() {
+        return new RequestFuture<>(isOwnThread);
+    }
+
+    /** The future of a change. As at a node, {@code cancel} does not claim to have withdrawn it. */
+    public <T> CompletableFuture<T> newChange() {
+        return new RequestFuture<>(isOwnThread) {
+            @Override
+            public boolean cancel(boolean mayInterruptIfRunning) {
+                completeExceptionally(new OutcomeUnknownException("the change was cancelled, but may take effect"));
+                return false;
+            }
+        };
+    }
+
+    /** The deadline of a request that begins now. */
+    public long deadline() {
+        return servers.nanoTime() + servers.options().requestTimeout().toNanos();
+    }
+
+    /** Reserves memory until {@link #release}, and returns null; or returns the reason why the call cannot be sent. */
+    @Nullable
+    RaftException admit(Call call) {
+        long limit = servers.options().maxPendingBytes();
+        if (servers.isClosed()) {
+            return servers.stopped();
+        }
+        long own = pendingBytes.addAndGet(call.bytes());
+        long all = servers.client().pendingBytes().addAndGet(call.bytes());
+        if (all > limit) {
+            release(call);
+            return new OverloadedException("pending requests reached maxPendingBytes (" + limit + ")");
+        } else if (!FairShare.allows(limit, all, own, call.bytes())
+                && servers.client().isShared()) {
+            release(call);
+            return new OverloadedException("pending requests of the group " + servers.group()
+                    + " reached its share of maxPendingBytes (" + limit + ")");
+        }
+        if (isLimited(call)) {
+            limited.put(call.answer(), call);
+            sweepLater();
+        }
+        return null;
+    }
+
+    void release(Call call) {
+        pendingBytes.addAndGet(-call.bytes());
+        servers.client().pendingBytes().addAndGet(-call.bytes());
+    }
+
+    /** The memory that is reserved. */
+    long pendingBytes() {
+        return pendingBytes.get();
+    }
+
+    private static boolean isLimited(Call call) {
+        return !call.isWatch() && call.session() == Call.NO_SESSION;
+    }
+
+    private void sweepLater() {
+        if (!isSweepScheduled.get() && !isSweepScheduled.getAndSet(true)) {
+            servers.scheduleOnTimer(GRACE.dividedBy(2), this::sweep);
+        }
+    }
+
+    private void sweep() {
+        isSweepScheduled.set(false);
+        long now = servers.nanoTime();
+        limited.forEach((answer, call) -> {
+            if (now - call.deadline > GRACE.toNanos() && limited.remove(answer) != null) {
+                RaftException failure =
+                        call.late("no answer within " + servers.options().requestTimeout()
+                                + ": the client's thread is held up, perhaps by a callback");
+                servers.executeApart(() -> answer.completeExceptionally(failure));
+            }
+        });
+        if (!limited.isEmpty()) {
+            sweepLater();
+        }
+    }
+
+    /** Records the index of a reply, and completes {@code answer} with its result. */
+    <T> void complete(Call call, CompletableFuture<T> answer, Function<Frame, T> result, Frame reply) {
+        saw(reply.value());
+        if (isLimited(call)) {
+            limited.remove(answer);
+        }
+        try {
+            answer.complete(result.apply(reply));
+        } catch (IllegalArgumentException e) {
+            answer.completeExceptionally(new TransportException("the answer of the server cannot be read", e));
+        }
+    }
+
+    /**
+     * Fails the future of the call. The callback of a deadline runs apart from the event loop. A final refusal is an
+     * answer like any other, and must not cost a thread.
+     */
+    void fail(Call call, RaftException failure) {
+        CompletableFuture<?> answer = call.answer();
+        boolean mayBeDeadline = limited.remove(answer) != null && failure.retry() != RaftException.Retry.NEVER;
+        if (mayBeDeadline && !answer.isDone() && !servers.isClosed()) {
+            servers.executeApart(() -> answer.completeExceptionally(failure));
+        } else {
+            answer.completeExceptionally(failure);
+        }
+    }
+
+    void saw(long index) {
+        if (index > lastIndex) {
+            lastIndex = index;
+        }
+    }
+
+    public long lastIndex() {
+        return lastIndex;
+    }
+}

@@ -1,0 +1,220 @@
+package io.raftkit.client.call;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.raftkit.client.protocol.Arrivals;
+import io.raftkit.client.protocol.ClientHandshake;
+import io.raftkit.client.protocol.ClientHandshake.Hello;
+import io.raftkit.client.protocol.ClientHandshake.Refusal;
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.client.protocol.ClientHandshake.Welcome;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Limits;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Endpoint;
+import io.raftkit.transport.netty.HostPort;
+import io.raftkit.transport.netty.wire.CertificateNames;
+import io.raftkit.transport.netty.wire.FrameDecoder;
+import io.raftkit.transport.netty.wire.FrameWriter;
+import io.raftkit.transport.netty.wire.KeepAlive;
+import io.raftkit.transport.netty.wire.ProtocolViolationException;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One TCP connection of a {@link HostConnection}, from the attempt to connect to its end. On the event loop. */
+// A failed write or close needs no handling: the connection has ended.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class ClientChannel extends ChannelInboundHandlerAdapter {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Requests are copied into direct memory only up to this limit, and one more. */
+    private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(128 << 10, 256 << 10);
+
+    private final HostConnection owner;
+    private final Endpoint server;
+    private final Connections client;
+    private @Nullable String token;
+    private @Nullable Channel channel;
+    private @Nullable Welcome welcome;
+    private boolean isFlushDue;
+    private boolean hasEnded;
+
+    ClientChannel(HostConnection owner, Connections client) {
+        this.owner = owner;
+        this.server = owner.server();
+        this.client = client;
+    }
+
+    /** Connects once the token is known. Reports nothing to the owner before it returns. */
+    void open(CompletableFuture<String> supplied) {
+        supplied.whenComplete((shown, failure) -> client.schedule(Duration.ZERO, () -> {
+            if (shown == null) {
+                end("the supplier of the token has "
+                        + (failure == null ? "returned null" : "failed: " + failure.getCause()));
+            } else if (!hasEnded) {
+                token = shown;
+                dial();
+            }
+        }));
+        client.schedule(CONNECT_TIMEOUT, () -> {
+            if (welcome == null) {
+                end((token == null ? "the supplier of the token" : "it") + " has not answered within "
+                        + CONNECT_TIMEOUT);
+            }
+        });
+    }
+
+    private void dial() {
+        HostPort address;
+        try {
+            address = HostPort.parse(server.address());
+        } catch (IllegalArgumentException e) {
+            end(String.valueOf(e.getMessage()));
+            return;
+        }
+        ChannelFuture dialled = new Bootstrap()
+                .group(client.loop())
+                .channelFactory(NioSocketChannel::new)
+                .resolver(client.resolver())
+                .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_BUFFER)
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT_TIMEOUT.toMillis())
+                .handler(client.security().dialling(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel opened) {
+                        channel = opened;
+                        opened.pipeline().addLast(new Arrivals(owner::heard), new FrameDecoder(), ClientChannel.this);
+                    }
+                }))
+                .connect(address.toSocketAddress());
+        dialled.addListener(connected -> {
+            if (!connected.isSuccess()) {
+                end(String.valueOf(connected.cause().getMessage()));
+            }
+        });
+    }
+
+    /** The server's answer to the handshake; null until the connection is ready. */
+    @Nullable
+    Welcome welcome() {
+        return welcome;
+    }
+
+    /** How many bytes may be written now; none while the socket is behind. */
+    long room() {
+        return channel == null || hasEnded || !channel.isWritable() ? 0 : channel.bytesBeforeUnwritable();
+    }
+
+    /** The frames of all groups that write in one turn of the event loop share a flush. */
+    void write(Bytes prefix, List<Frame> frames) {
+        Channel open = Objects.requireNonNull(channel);
+        Frame.append(open, prefix, frames);
+        if (prefix.isEmpty()) {
+            open.flush();
+        } else if (!isFlushDue) {
+            isFlushDue = true;
+            client.execute(() -> {
+                isFlushDue = false;
+                open.flush();
+            });
+        }
+    }
+
+    boolean isLoopback() {
+        return channel != null
+                && channel.remoteAddress() instanceof InetSocketAddress remote
+                && remote.getAddress().isLoopbackAddress();
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        Optional<String> objection = CertificateNames.objection(ctx.channel(), server.id());
+        if (objection.isPresent()) {
+            end(objection.get());
+            return;
+        }
+        Hello hello =
+                new Hello(server.id(), client.defaultCluster(), String.valueOf(token), ClientHandshake.GROUPS_REVISION);
+        ctx.writeAndFlush(FrameWriter.frame(ctx.alloc(), ClientHandshake.encode(hello)));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws ProtocolViolationException {
+        Bytes frame = (Bytes) message;
+        if (hasEnded || frame.isEmpty()) {
+            return;
+        }
+        if (welcome != null) {
+            owner.received(frame);
+        } else if (ClientHandshake.decodeResponse(frame) instanceof Refusal refusal) {
+            end(refusal.remedy(), "it refuses the connection: " + refusal.reason());
+        } else if (ClientHandshake.decodeResponse(frame) instanceof Welcome welcomed) {
+            welcome = welcomed;
+            FrameDecoder decoder = ctx.pipeline().get(FrameDecoder.class);
+            decoder.deliverTo(new FrameDecoder.Aggregator(), Limits.MAX_FRAME_BYTES);
+            KeepAlive keepAlive = new KeepAlive(Limits.IDLE_TIMEOUT, client.log());
+            ctx.pipeline().addBefore(ctx.pipeline().context(decoder).name(), null, keepAlive);
+            owner.opened();
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (ctx.channel().isWritable()) {
+            client.schedule(Duration.ZERO, owner::resume); // not within the write that has caused this
+        }
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        boolean isReset = cause instanceof SocketException;
+        end(cause.getMessage() + (isReset ? likelyCause(ctx) : ""));
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        end("the connection was closed" + likelyCause(ctx));
+    }
+
+    /** A server closes a connection without an answer if it cannot read the first bytes. */
+    private String likelyCause(ChannelHandlerContext ctx) {
+        if (welcome != null) {
+            return "";
+        }
+        return " before the server answered: check that this is its port for clients, not that for nodes or HTTP, and "
+                + (ctx.pipeline().get(SslHandler.class) == null
+                        ? "whether it requires TLS, which this client does not use"
+                        : "that it uses TLS and trusts this client's certificate");
+    }
+
+    void end(String reason) {
+        end(Remedy.ANOTHER_SERVER, reason);
+    }
+
+    void end(Remedy remedy, String reason) {
+        if (!hasEnded) {
+            hasEnded = true;
+            if (channel != null && isFlushDue) {
+                channel.flush(); // the last requests, such as the end of a session
+            }
+            owner.ended(remedy, reason);
+            if (channel != null) {
+                channel.close();
+            }
+        }
+    }
+}

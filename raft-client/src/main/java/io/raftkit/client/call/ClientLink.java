@@ -1,0 +1,172 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.Failure;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.RaftException;
+import io.raftkit.model.Applied;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClockReading;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Published;
+import io.raftkit.session.SessionRequest;
+import io.raftkit.spi.SessionLink;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** How a session reaches the cluster through a client. Each request is sent once: the session sends it again. */
+final class ClientLink implements SessionLink {
+
+    private final Calls calls;
+    private final Servers servers;
+    private final ClientSettings options;
+    private volatile boolean isReadOnly;
+
+    ClientLink(Calls calls) {
+        this.calls = calls;
+        this.servers = calls.servers();
+        this.options = servers.options();
+    }
+
+    @Override
+    public CompletableFuture<Applied> applyRequest(Bytes request) {
+        return send(request, null);
+    }
+
+    @Override
+    public CompletableFuture<Applied> applyRequest(Bytes request, ClusterId only) {
+        return send(request, only);
+    }
+
+    private CompletableFuture<Applied> send(Bytes encoded, @Nullable ClusterId only) {
+        SessionRequest request = SessionRequest.decode(encoded);
+        if (request instanceof SessionRequest.Open open) {
+            servers.router().stalls().sessionOpens(Duration.ofMillis(open.timeoutMillis()));
+        }
+        long session = sessionOf(request);
+        SingleCall<Applied> call = new SingleCall<>(calls, Frame.request(Kind.COMMAND, encoded), null, this::applied) {
+            @Override
+            long session() {
+                return session;
+            }
+
+            @Override
+            boolean isForThisCluster() {
+                return only == null || servers.cluster().equals(only);
+            }
+
+            @Override
+            void failed(RaftException failure) {
+                isReadOnly =
+                        failure instanceof InvalidRequestException && Failure.READ_ONLY.equals(failure.getMessage());
+                super.failed(failure);
+            }
+        };
+        return call.send();
+    }
+
+    private Applied applied(Frame reply) {
+        if (isReadOnly) {
+            isReadOnly = false;
+        }
+        return reply.applied();
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return isReadOnly;
+    }
+
+    @Override
+    public boolean isGroupUnknown() {
+        return servers.router().isGroupUnknown();
+    }
+
+    private static long sessionOf(SessionRequest request) {
+        if (request instanceof SessionRequest.Apply apply) {
+            return apply.session();
+        } else if (request instanceof SessionRequest.Skip skip) {
+            return skip.session();
+        } else if (request instanceof SessionRequest.KeepAlive keepAlive) {
+            return keepAlive.session();
+        }
+        return request instanceof SessionRequest.Close close ? close.session() : Call.NO_SESSION;
+    }
+
+    @Override
+    public CompletableFuture<List<Published>> eventsOfAll(long index) {
+        return EventsCall.follow(calls, index, Frame.EVENTS_OF_ALL);
+    }
+
+    @Override
+    public ClusterId cluster() {
+        return servers.cluster();
+    }
+
+    /** The server checks it as well. A command that never fits would block its session. */
+    @Override
+    public void check(Bytes command) {
+        if (command.length() > options.maxPendingBytes() / 2) {
+            throw new IllegalArgumentException("the command has " + command.length()
+                    + " bytes, more than half of maxPendingBytes, " + options.maxPendingBytes());
+        }
+    }
+
+    @Override
+    public long maxPendingBytes() {
+        return options.maxPendingBytes();
+    }
+
+    @Override
+    public Duration requestTimeout() {
+        return options.requestTimeout();
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return false;
+    }
+
+    @Override
+    public long nanoTime() {
+        return servers.nanoTime();
+    }
+
+    @Override
+    public ClockReading clocks() {
+        return ClockReading.read(this::nanoTime, System::currentTimeMillis);
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        servers.scheduleOnTimer(delay, task);
+    }
+
+    @Override
+    public void scheduleRetry(Duration delay, Runnable task) {
+        servers.scheduleOnTimer(RetriedCall.withJitter(delay.toNanos()), task);
+    }
+
+    @Override
+    public void executeApart(Runnable task) {
+        servers.executeApart(task);
+    }
+
+    @Override
+    public boolean isOwnThread() {
+        return servers.isOwnThread();
+    }
+
+    @Override
+    public void onClose(Runnable action) {
+        servers.onClose(action);
+    }
+
+    @Override
+    public void forget(Runnable action) {
+        servers.forget(action);
+    }
+}

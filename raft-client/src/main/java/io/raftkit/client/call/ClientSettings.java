@@ -1,0 +1,16 @@
+package io.raftkit.client.call;
+
+import io.raftkit.model.NodeId;
+import io.raftkit.transport.netty.TlsOptions;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The values of {@link io.raftkit.client.ClientOptions}, which does not show them to other packages. */
+public record ClientSettings(
+        NodeId name,
+        @Nullable TlsOptions tls,
+        boolean isPlainTextAllowed,
+        Supplier<String> token,
+        Duration requestTimeout,
+        long maxPendingBytes) {}

@@ -1,0 +1,445 @@
+package io.raftkit.client.call;
+
+import io.netty.util.collection.LongObjectHashMap;
+import io.netty.util.collection.LongObjectMap;
+import io.raftkit.client.protocol.ClientHandshake;
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.client.protocol.ClientHandshake.Welcome;
+import io.raftkit.client.protocol.Failure;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.Limits;
+import io.raftkit.client.protocol.MemberPorts;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.UnreachableException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Endpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's attachment to its group at one address, and the calls that wait for this server. It attaches on demand,
+ * also after a failure, over the {@link HostConnection} that all groups share. Used on the event loop.
+ */
+public final class GroupAttachment {
+    /** At a host, further requests of a group wait in the client. The host would refuse them at twice as much. */
+    private static final long WINDOW_BYTES = Limits.MAX_LOAD / 2;
+
+    /** A request of this length may take a while on a slow link. */
+    private static final int LONG_REQUEST_BYTES = 64 << 10;
+
+    private final Endpoint server;
+    private final boolean isListed;
+    private final Servers servers;
+
+    /** Unsent calls that only this server may get. */
+    private final CallQueue waiting = new CallQueue();
+
+    private final LongObjectMap<Call> sent = new LongObjectHashMap<>();
+    private long sentBytes;
+
+    /** Null unless the group is attached, or being attached. */
+    private @Nullable HostConnection host;
+
+    /** The number of the attachment; 0 until it was requested. */
+    private long attachment;
+
+    private boolean isOpen;
+    private ClusterId cluster = ClusterId.NONE;
+
+    /** The id of the leader as the server has last reported it; empty if it knows none. */
+    private String leader = "";
+
+    /** The checks since the first request after which no byte has arrived; -1 if no reply is due. */
+    private int silentChecks = -1;
+
+    /** {@link HostConnection#arrivals} when {@link #silentChecks} began. */
+    private long arrivals;
+
+    /** Why the last connection or attempt has ended; empty if one has succeeded since. Read on any thread. */
+    private volatile String lastFailure = "";
+
+    private boolean hasGivenUp;
+    private Remedy remedy = Remedy.ANOTHER_SERVER;
+    private long failedAt;
+
+    /** {@code isListed} is false if the client has learned the address from the cluster. */
+    GroupAttachment(Endpoint server, boolean isListed, Servers servers) {
+        this.server = server;
+        this.isListed = isListed;
+        this.servers = servers;
+    }
+
+    public Endpoint server() {
+        return server;
+    }
+
+    boolean isListed() {
+        return isListed;
+    }
+
+    String leader() {
+        return leader;
+    }
+
+    boolean isConnecting() {
+        return host != null && !isOpen;
+    }
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    String group() {
+        return servers.group();
+    }
+
+    Bytes prefix() {
+        return servers.prefix();
+    }
+
+    /** Whether it is attached at a host of groups, and not connected to a lone node. */
+    boolean isAtHost() {
+        return host != null && host.hasGroups();
+    }
+
+    /** Whether an answer is due from this server. */
+    boolean isBusy() {
+        return isConnecting() || !waiting.isEmpty() || sent.values().stream().anyMatch(call -> !call.isWatch());
+    }
+
+    /** Whether it is open, and of the client's cluster. A server without a cluster might yet join another one. */
+    boolean isUsable() {
+        return isOpen() && cluster.equals(servers.cluster());
+    }
+
+    boolean hasFailed() {
+        return !lastFailure.isEmpty();
+    }
+
+    boolean hasFailedWithin(Duration time) {
+        return hasFailed() && servers.nanoTime() - failedAt < time.toNanos();
+    }
+
+    /** Whether the last connection or attempt has ended with a refusal that has this remedy. */
+    boolean needs(Remedy asked) {
+        return hasFailed() && remedy == asked;
+    }
+
+    /** Why it is not usable, unless that was long ago. */
+    Optional<String> problem() {
+        if (isOpen()) {
+            return isUsable() ? Optional.empty() : Optional.of(server + ": it has not joined the cluster yet");
+        } else if (hasFailedWithin(servers.options().requestTimeout())) {
+            return Optional.of(server + ": " + lastFailure);
+        }
+        return isConnecting() ? Optional.of(server + ": no connection yet") : Optional.empty();
+    }
+
+    /** Begins to attach, unless it is attached or has just failed. A host may have got the group since it was asked. */
+    void connect() {
+        if (host == null && (needs(Remedy.NO_GROUP) || !hasFailedWithin(HostConnection.PAUSE)) && !servers.isClosed()) {
+            host = servers.client().to(server);
+            host.attach(this);
+        }
+    }
+
+    /** Takes a call that only this server may get. */
+    void add(Call call) {
+        connect();
+        if (host == null) {
+            call.failed(unreachable());
+        } else {
+            waiting.add(call);
+            write(waiting);
+        }
+    }
+
+    /** Writes calls of the queue while the connection is open and its socket takes them. */
+    void write(CallQueue queue) {
+        HostConnection open = host;
+        Welcome welcome = open == null ? null : open.welcome();
+        while (open != null && welcome != null && isOpen && mayWrite(queue) && open.room(this) > 0) {
+            int maxFrameBytes = welcome.maxFrameBytes() - (welcome.hasGroups() ? prefix().length() : 0);
+            List<Frame> frames = new ArrayList<>();
+            for (long room = open.room(this); room > 0 && mayWrite(queue); ) {
+                Call call = queue.next();
+                RaftException objection = objection(call, maxFrameBytes);
+                if (objection == null) {
+                    frames.add(numbered(call, open));
+                    room -= call.request.length();
+                } else {
+                    call.failed(objection);
+                }
+            }
+            open.write(this, frames);
+        }
+    }
+
+    /** Requests for this server alone pass a full window: they find out why it is full. */
+    private boolean mayWrite(CallQueue queue) {
+        return !queue.isEmpty() && (sentBytes < WINDOW_BYTES || queue.equals(waiting) || !isAtHost());
+    }
+
+    private @Nullable RaftException objection(Call call, int maxFrameBytes) {
+        int length = call.request.length();
+        if (length > maxFrameBytes) {
+            return new InvalidRequestException(
+                    "a request has " + length + " bytes, but " + server + " accepts at most " + maxFrameBytes);
+        } else if (!isUsable() && call.request.kind() != Kind.STATUS) {
+            return unreachable();
+        } else if (call.answer().isDone() || !call.isForThisCluster()) {
+            return new UnreachableException("the request was not sent to " + server);
+        }
+        return null;
+    }
+
+    private Frame numbered(Call call, HostConnection open) {
+        call.sentTo = this;
+        call.number = open.nextNumber();
+        sent.put(call.number, call);
+        sentBytes += call.bytes();
+        if (!call.isWatch() && silence() < 0) {
+            silentChecks = 0;
+            arrivals = open.arrivals();
+        }
+        return call.request.numbered(call.number);
+    }
+
+    /** {@link #silentChecks}, which bytes of any group end: the host is there, even if this group is stuck. */
+    private int silence() {
+        if (host == null || host.arrivals() != arrivals) {
+            silentChecks = -1;
+        }
+        return silentChecks;
+    }
+
+    private @Nullable Call remove(long number) {
+        Call call = sent.remove(number);
+        sentBytes -= call == null ? 0 : call.bytes();
+        return call;
+    }
+
+    private RaftException unreachable() {
+        if (servers.isClosed()) {
+            return servers.stopped();
+        }
+        String reason = problem().orElse(server + ": " + lastFailure);
+        return needs(Remedy.RIGHT_TOKEN) ? new InvalidRequestException(reason) : new UnreachableException(reason);
+    }
+
+    /**
+     * Ends the calls that were given up or are past their deadline. Once per {@link Router#CHECK_INTERVAL}.
+     *
+     * @return whether the server has let a call time out
+     */
+    boolean check(long now) {
+        if (silence() >= 0) {
+            silentChecks++;
+        }
+        sent.values().forEach(call -> call.checksWaited++);
+        Duration time = servers.options().requestTimeout();
+        waiting.remove(call -> call.answer().isDone() || now - call.deadline >= 0)
+                .forEach(call -> call.failed(new UnreachableException(server
+                        + (isOpen() ? ": the request was not sent within " : ": no connection within ")
+                        + time)));
+        hasGivenUp |= end(call -> call.answer().isDone(), call -> lost(call, "the request was given up"));
+        return end(
+                call -> call.session() == Call.NO_SESSION && now - call.deadline >= 0,
+                call -> call.late(server + " has not answered within " + time));
+    }
+
+    /** Whether a call that another server could take has waited for this many checks. */
+    boolean hasWaiting(int checks, boolean isWatch) {
+        return sent.values().stream()
+                .anyMatch(call -> call.isMovable() && call.isWatch() == isWatch && call.checksWaited >= checks);
+    }
+
+    /** Whether a caller has given up a sent call since this method was last called. */
+    boolean takeGivenUp() {
+        boolean had = hasGivenUp;
+        hasGivenUp = false;
+        return had;
+    }
+
+    /** Whether a reply is due, and no byte has arrived for this many checks. */
+    boolean isSilentFor(int checks) {
+        if (silence() < checks) {
+            return false;
+        }
+        // A server of the first revision does not confirm that a long request is arriving.
+        Welcome welcome = host == null ? null : host.welcome();
+        boolean mayBeReading = welcome != null
+                && welcome.revision() == ClientHandshake.FIRST_REVISION
+                && sent.values().stream().anyMatch(call -> call.bytes() > LONG_REQUEST_BYTES);
+        return !mayBeReading || silentChecks >= StallDetector.LONGEST_PATIENCE;
+    }
+
+    /** Fails the calls that another server can take. */
+    void abandon(String reason) {
+        end(Call::isMovable, call -> lost(call, reason));
+    }
+
+    /** Ends a call whose caller no longer waits, unless it has ended. */
+    void giveUp(Call call) {
+        if (remove(call.number) != null) {
+            hasGivenUp = true;
+            cancel(List.of(call));
+            call.failed(lost(call, "the request was given up"));
+        }
+    }
+
+    /** Fails the sent calls that match, and returns whether there were any. */
+    private boolean end(Predicate<Call> condition, Function<Call, RaftException> failure) {
+        List<Call> ended = sent.values().stream()
+                .filter(condition)
+                .sorted(Comparator.comparingLong(call -> call.number))
+                .toList();
+        ended.forEach(call -> remove(call.number));
+        cancel(ended);
+        ended.forEach(call -> call.failed(failure.apply(call)));
+        return !ended.isEmpty();
+    }
+
+    /** Lets the server release what it holds for these calls. */
+    private void cancel(List<Call> calls) {
+        if (host != null) {
+            host.write(
+                    this,
+                    calls.stream()
+                            .filter(call -> call.isWatch() || call.request.kind() == Kind.READ)
+                            .map(call -> new Frame(Kind.CANCEL, call.number, 0, "", Bytes.EMPTY))
+                            .toList());
+        }
+    }
+
+    private RaftException lost(Call call, String reason) {
+        if (call.request.kind().hasEffect()) {
+            return new OutcomeUnknownException(server + ": " + reason);
+        }
+        return servers.isClosed() ? servers.stopped() : new UnreachableException(server + ": " + reason);
+    }
+
+    /** Ends the attachment, and fails its calls. */
+    void close(String reason) {
+        if (host != null) {
+            host.detach(this, Remedy.ANOTHER_SERVER, reason);
+        }
+    }
+
+    /** Records the server's cluster, and ends the attachment if that is another one than the client's. */
+    private boolean belongsTo(ClusterId named) {
+        cluster = named;
+        boolean isAccepted = servers.accepts(named);
+        if (!isAccepted && host != null) {
+            String reason = "it belongs to the cluster " + named + ", not to " + servers.cluster();
+            host.detach(this, Remedy.NEW_CLIENT, reason);
+        }
+        return isAccepted;
+    }
+
+    boolean isGreeted() {
+        return attachment != 0;
+    }
+
+    /** The attachment was requested with this number. */
+    void greeted(long number) {
+        attachment = number;
+    }
+
+    /** The server has a replica of this cluster. */
+    void opened(ClusterId named) {
+        if (belongsTo(named)) {
+            isOpen = true;
+            lastFailure = "";
+            write(waiting);
+            servers.router().opened();
+        }
+    }
+
+    /** The socket takes bytes again. */
+    void resume() {
+        write(waiting);
+        servers.router().dispatch();
+    }
+
+    void received(Frame frame) {
+        HostConnection from = Objects.requireNonNull(host);
+        if (frame.kind() == Kind.ATTACH || frame.kind() == Kind.DETACH) {
+            if (frame.number() == attachment && frame.kind() == Kind.ATTACH) {
+                opened(clusterIn(frame));
+            } else if (frame.number() == attachment) {
+                from.drop(this, Remedy.of(frame.value()), frame.text());
+            }
+        } else if (!isOpen) {
+            return; // of an earlier attachment
+        } else if (frame.kind() == Kind.LEADER) {
+            leader = frame.text();
+            if (belongsTo(clusterIn(frame))) {
+                servers.router().leaderReported(this);
+            }
+        } else if (frame.kind() == Kind.SERVERS) {
+            if (isUsable()) {
+                servers.list().learn(MemberPorts.decode(frame), server, from.isLoopback());
+                servers.router().membersLearned();
+            }
+        } else {
+            boolean wasFull = sentBytes >= WINDOW_BYTES;
+            Call call = remove(frame.number());
+            if (call != null) { // otherwise the client no longer waits
+                answered(call, frame);
+            }
+            if (wasFull && sentBytes < WINDOW_BYTES && isAtHost()) {
+                servers.schedule(Duration.ZERO, this::resume); // after the other replies that have arrived
+            }
+        }
+    }
+
+    private static ClusterId clusterIn(Frame frame) {
+        return new ClusterId(UUID.fromString(frame.body().toUtf8()));
+    }
+
+    private void answered(Call call, Frame reply) {
+        RaftException failure = reply.kind() == Kind.FAILURE ? Failure.decode(reply, call.request.value()) : null;
+        if (call.target == null) {
+            servers.router().replied(this, failure);
+        }
+        if (failure == null) {
+            call.answered(reply);
+        } else {
+            call.failed(failure);
+        }
+    }
+
+    /** The attachment or the attempt has ended. */
+    void ended(Remedy next, String reason) {
+        boolean wasOpen = isOpen();
+        host = null;
+        attachment = 0;
+        isOpen = false;
+        leader = "";
+        silentChecks = -1;
+        remedy = next;
+        failedAt = servers.nanoTime();
+        lastFailure = reason;
+        waiting.remove(call -> true).forEach(call -> call.failed(unreachable()));
+        end(call -> true, call -> lost(call, reason));
+        servers.router().ended(this, wasOpen);
+    }
+
+    @Override
+    public String toString() {
+        return server + (isListed ? "" : " (learned from the cluster)");
+    }
+}

@@ -1,0 +1,257 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.client.protocol.ClientHandshake.Welcome;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.MemberPorts;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.transport.netty.wire.ProtocolViolationException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's connection to one address, which the {@link GroupAttachment}s of its groups share. At a host, each of
+ * them attaches itself to its group. A lone node has only the group {@code default}, whose attachment is the connection
+ * itself. Used on the event loop.
+ */
+final class HostConnection {
+    /** After a failure, the next attempt to connect waits for this time. */
+    static final Duration PAUSE = Duration.ofMillis(100);
+
+    private static final String DEFAULT = GroupId.DEFAULT.value();
+
+    private final Endpoint server;
+    private final Connections client;
+    private final Map<String, GroupAttachment> attached = new HashMap<>();
+
+    /** The groups that wait for the socket, in the order of their turns. */
+    private final Set<GroupAttachment> blocked = new LinkedHashSet<>();
+
+    private @Nullable ClientChannel channel;
+    private CompletableFuture<String> token = CompletableFuture.completedFuture("");
+    private long mayDialAt = System.nanoTime();
+    private boolean isDialDue;
+
+    /** Of all groups, so that a late reply to an earlier attachment matches no call. */
+    private long lastNumber;
+
+    private long arrivals;
+
+    HostConnection(Endpoint server, Connections client) {
+        this.server = server;
+        this.client = client;
+    }
+
+    Endpoint server() {
+        return server;
+    }
+
+    /** The server's answer to the handshake; null unless the connection is open. */
+    @Nullable
+    Welcome welcome() {
+        return channel == null ? null : channel.welcome();
+    }
+
+    boolean isOpen() {
+        return welcome() != null;
+    }
+
+    /** Whether the connection is open, and its frames name their group. */
+    boolean hasGroups() {
+        Welcome welcome = welcome();
+        return welcome != null && welcome.hasGroups();
+    }
+
+    boolean isLoopback() {
+        return channel != null && channel.isLoopback();
+    }
+
+    long nextNumber() {
+        return ++lastNumber;
+    }
+
+    /** Changes whenever bytes arrive. */
+    long arrivals() {
+        return arrivals;
+    }
+
+    void heard() {
+        arrivals++;
+    }
+
+    /** Begins to connect, unless there is a connection. However many groups ask, attempts keep their distance. */
+    void dial() {
+        long wait = mayDialAt - System.nanoTime();
+        if (channel != null || isDialDue || client.isClosed()) {
+            return;
+        }
+        if (wait > 0) {
+            isDialDue = true;
+            client.schedule(Duration.ofNanos(wait), () -> {
+                isDialDue = false;
+                dial();
+            });
+            return;
+        }
+        if (token.isDone()) { // a supplier that hangs gets no further threads
+            token = CompletableFuture.supplyAsync(client.options().token(), client::executeApart);
+        }
+        channel = new ClientChannel(this, client);
+        channel.open(token);
+    }
+
+    /** Begins to attach a group. Reports nothing to it before it returns. */
+    void attach(GroupAttachment group) {
+        GroupAttachment earlier = attached.put(group.group(), group);
+        if (earlier != null) {
+            earlier.ended(Remedy.ANOTHER_SERVER, Servers.CLOSED);
+        }
+        if (hasGroups()) {
+            greet(group);
+        } else if (isOpen()) {
+            client.schedule(Duration.ZERO, () -> {
+                if (isOpen() && isAttached(group) && !group.isGreeted()) {
+                    greet(group);
+                }
+            });
+        } else {
+            dial();
+        }
+    }
+
+    private boolean isAttached(GroupAttachment group) {
+        return group.equals(attached.get(group.group()));
+    }
+
+    private void greet(GroupAttachment group) {
+        long number = nextNumber();
+        group.greeted(number);
+        Welcome welcome = Objects.requireNonNull(welcome());
+        if (welcome.hasGroups()) {
+            write(group, List.of(new Frame(Kind.ATTACH, number, 0, "", Bytes.EMPTY)));
+        } else if (group.group().equals(DEFAULT)) {
+            group.opened(welcome.cluster());
+        } else {
+            drop(group, Remedy.NO_GROUP, "it is a lone node, not a host of groups");
+        }
+    }
+
+    /** Ends the attachment of a group. At a lone node, that ends the connection. */
+    void detach(GroupAttachment group, Remedy remedy, String reason) {
+        if (!isAttached(group)) {
+            return;
+        }
+        if (hasGroups()) {
+            write(group, List.of(new Frame(Kind.DETACH, 0, 0, "", Bytes.EMPTY)));
+            drop(group, remedy, reason);
+        } else if (channel != null && (attached.size() == 1 || group.isGreeted())) {
+            channel.end(remedy, reason);
+        } else {
+            drop(group, remedy, reason);
+        }
+    }
+
+    /** Forgets a group that the server does not serve. */
+    void drop(GroupAttachment group, Remedy remedy, String reason) {
+        attached.remove(group.group());
+        blocked.remove(group);
+        group.ended(remedy, reason);
+    }
+
+    /** How many bytes a group may write now. If none, it is resumed in its turn. */
+    long room(GroupAttachment group) {
+        long room = channel == null ? 0 : channel.room();
+        if (room == 0) {
+            blocked.add(group);
+        }
+        return room;
+    }
+
+    void write(GroupAttachment group, List<Frame> frames) {
+        if (channel != null && !frames.isEmpty()) {
+            channel.write(hasGroups() ? group.prefix() : Bytes.EMPTY, frames);
+        }
+    }
+
+    /** The socket takes bytes again. A group that fills it goes to the end of the line. */
+    void resume() {
+        while (channel != null && channel.room() > 0 && !blocked.isEmpty()) {
+            GroupAttachment next = blocked.iterator().next();
+            blocked.remove(next);
+            next.resume();
+        }
+    }
+
+    /** The handshake has succeeded. */
+    void opened() {
+        boolean isNeeded = hasGroups() || attached.containsKey(DEFAULT);
+        for (GroupAttachment group : List.copyOf(attached.values())) {
+            if (isOpen() && isAttached(group) && !group.isGreeted()) {
+                greet(group);
+            }
+        }
+        if (!isNeeded) {
+            close("it is a lone node, not a host of groups"); // a later attachment would miss its first news
+        } else if (isOpen()) {
+            client.log().resolved(toString());
+        }
+    }
+
+    void received(Bytes encoded) throws ProtocolViolationException {
+        boolean hasGroups = hasGroups();
+        String name = hasGroups ? Frame.groupOf(encoded) : DEFAULT;
+        Frame frame = Frame.decode(hasGroups ? Frame.withoutGroup(encoded) : encoded);
+        GroupAttachment group = attached.get(name);
+        if (name.equals(Frame.HOST) && frame.kind() == Kind.SERVERS) {
+            client.addresses().learnHosts(MemberPorts.decode(frame), server, isLoopback());
+        } else if (group != null) {
+            group.received(frame);
+        }
+    }
+
+    void close(String reason) {
+        if (channel != null) {
+            channel.end(reason);
+        }
+    }
+
+    /** The connection or the attempt has ended. */
+    void ended(Remedy remedy, String reason) {
+        boolean wasServing = hasGroups() || attached.values().stream().anyMatch(GroupAttachment::isOpen);
+        boolean wasHost = hasGroups();
+        channel = null;
+        mayDialAt = System.nanoTime() + PAUSE.toNanos();
+        client.addresses().lost(server);
+        if (!client.isClosed() && wasServing) {
+            client.log().info(server + ": " + reason);
+        } else if (!client.isClosed()) {
+            client.log().warnOnce(toString(), reason);
+        }
+        List<GroupAttachment> groups = List.copyOf(attached.values());
+        attached.clear();
+        blocked.clear();
+        for (GroupAttachment group : groups) {
+            // In a handshake, only a lone node compares clusters.
+            boolean isOfOther = remedy == Remedy.NEW_CLIENT && !group.group().equals(DEFAULT);
+            group.ended(isOfOther ? Remedy.NO_GROUP : remedy, reason);
+        }
+        if (wasHost) {
+            client.hostLost();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return server + (client.addresses().listed().contains(server) ? "" : " (learned from the cluster)");
+    }
+}

@@ -1,0 +1,66 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides whether a client's cluster has ended: a member now belongs to another cluster, and none of the others
+ * answers. The lost servers of a recovery never answer again, so the client cannot wait for all of them.
+ */
+final class RecoveryWatch {
+    private static final int SHORTEST_CHECKS = 20;
+    private static final int LONGEST_CHECKS = 100;
+
+    private final ServerList list;
+    private final long limit;
+
+    /** Servers that belonged to another cluster while the client's own had a leader. They prove nothing. */
+    private final Set<GroupAttachment> strangers = new HashSet<>();
+
+    private int checks;
+
+    RecoveryWatch(ServerList list, Duration requestTimeout) {
+        this.list = list;
+        this.limit =
+                Math.max(SHORTEST_CHECKS, Math.min(LONGEST_CHECKS, requestTimeout.dividedBy(Router.CHECK_INTERVAL)));
+    }
+
+    /** Whether all members belong to another cluster, or no longer have the group while another host has a new one. */
+    boolean isCertain() {
+        return (list.members().stream().allMatch(RecoveryWatch::isForeign) || isReplaced())
+                && list.all().stream().noneMatch(GroupAttachment::isUsable);
+    }
+
+    private boolean isReplaced() {
+        return list.all().stream().anyMatch(RecoveryWatch::isForeign)
+                && list.hasAllHosts()
+                && list.all().stream()
+                        .allMatch(each -> !each.isConnecting() && (isForeign(each) || each.needs(Remedy.NO_GROUP)));
+    }
+
+    /** Whether the signs have lasted so long that the other members are not merely restarting. Once per check. */
+    boolean check() {
+        strangers.removeIf(each -> each.isUsable() || !list.all().contains(each));
+        boolean isSuspected = list.all().stream().noneMatch(GroupAttachment::isUsable)
+                && candidates().stream().anyMatch(each -> isForeign(each) && !strangers.contains(each));
+        checks = isSuspected ? checks + 1 : 0;
+        return checks >= limit;
+    }
+
+    /** A group may be restored at hosts that were not its members. */
+    private List<GroupAttachment> candidates() {
+        return list.members().stream().anyMatch(each -> each.needs(Remedy.NO_GROUP)) ? list.all() : list.members();
+    }
+
+    /** A server of the client's cluster has just reported a leader. */
+    void clusterWorks() {
+        list.all().stream().filter(RecoveryWatch::isForeign).forEach(strangers::add);
+    }
+
+    private static boolean isForeign(GroupAttachment server) {
+        return server.needs(Remedy.NEW_CLIENT);
+    }
+}

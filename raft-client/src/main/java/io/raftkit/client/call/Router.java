@@ -1,0 +1,341 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.error.UnreachableException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the calls that any server can take to the present one, and decides when another becomes that. It moves only to
+ * a server that has accepted a connection, so one that is silent or refuses the token holds up no call. Used on the
+ * event loop.
+ */
+public final class Router {
+    /** Short times are counted in checks, so that a pause of this process does not look like a silent server. */
+    public static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    /** While calls wait for a connection, all servers are dialled this often. */
+    private static final int CHECKS_PER_DIAL = 5;
+
+    /** For how many checks a server that has failed a call is not followed as the leader. */
+    private static final int SHUNNED_AFTER_FAILURE = 10;
+
+    /** The same for a server that has left calls waiting, which takes longer to notice again. */
+    private static final int SHUNNED_AFTER_STALL = 100;
+
+    private static final Duration LEADER_REDIAL = Duration.ofSeconds(1);
+
+    private final Servers servers;
+    private final ServerList list;
+    private final StallDetector stalls;
+    private final RecoveryWatch recovery;
+    private final CallQueue queue = new CallQueue();
+
+    /** The check until which a server is not followed as the leader. */
+    private final Map<GroupAttachment, Long> shunned = new HashMap<>();
+
+    /** Read on any thread. */
+    private volatile GroupAttachment present;
+
+    /** Whether the present server has failed, and is used only until another one is usable. */
+    private boolean isLeaving;
+
+    /** Whether the present server has said who leads, or confirmed it by an answer, since it became the present one. */
+    private boolean isLeaderFresh;
+
+    /** Set later than that of {@link Servers}, so that the last requests, such as a session's end, are still sent. */
+    private volatile boolean isClosed;
+
+    /** Whether the calls have last failed because no host has the group. Read on any thread. */
+    private volatile boolean isGroupUnknown;
+
+    private boolean isChecking;
+    private long checks;
+
+    Router(Servers servers, ServerList list) {
+        this.servers = servers;
+        this.list = list;
+        this.recovery = new RecoveryWatch(list, servers.options().requestTimeout());
+        this.stalls = new StallDetector(servers, list, recovery::clusterWorks);
+        this.present = list.all().get(0);
+    }
+
+    GroupAttachment present() {
+        return present;
+    }
+
+    StallDetector stalls() {
+        return stalls;
+    }
+
+    boolean isGroupUnknown() {
+        return isGroupUnknown;
+    }
+
+    /** Takes new calls. After the client was closed, on any thread. */
+    void take(List<Call> calls) {
+        if (isClosed) {
+            calls.forEach(call -> call.failed(servers.stopped()));
+            return;
+        }
+        for (Call call : calls) {
+            if (call.target == null) {
+                queue.add(call);
+            } else {
+                call.target.add(call);
+            }
+        }
+        checkLater();
+        dispatch();
+        if (isStranded()) {
+            isGroupUnknown = false;
+            (present.hasFailed() || present.isOpen() ? list.all() : List.of(present)).forEach(GroupAttachment::connect);
+            failIfStranded();
+        }
+    }
+
+    /** Writes as many calls as a server takes now. */
+    void dispatch() {
+        if (isLeaving || !present.isUsable()) {
+            moveToNextUsable();
+        }
+        if (present.isUsable()) {
+            present.write(queue);
+        }
+    }
+
+    private void moveToNextUsable() {
+        List<GroupAttachment> all = list.all();
+        int at = all.indexOf(present);
+        for (int i = 1; i <= all.size(); i++) {
+            GroupAttachment next = all.get((at + i) % all.size());
+            if (!next.equals(present) && next.isUsable() && !next.isSilentFor(stalls.patience())) {
+                moveTo(next);
+                return;
+            }
+        }
+    }
+
+    private void moveTo(GroupAttachment next) {
+        boolean wasUsable = present.isUsable();
+        present = next;
+        isLeaving = false;
+        isLeaderFresh = false;
+        if (wasUsable) {
+            returnToSessions();
+        }
+    }
+
+    /** Queued commands would overtake those that the last server has got. Their sessions send them again in order. */
+    private void returnToSessions() {
+        queue.remove(call -> call.session() != Call.NO_SESSION)
+                .forEach(call ->
+                        call.failed(new UnreachableException("the request was not sent: its server has changed")));
+    }
+
+    /** Whether calls wait, and no connection can take them or is being made. */
+    private boolean isStranded() {
+        return !queue.isEmpty() && !present.isUsable() && list.all().stream().noneMatch(GroupAttachment::isConnecting);
+    }
+
+    private void failIfStranded() {
+        if (isStranded()) {
+            list.addHosts().forEach(GroupAttachment::connect);
+        }
+        if (isStranded() && !servers.isClosed()) {
+            Search.Verdict verdict = Search.conclude(servers);
+            isGroupUnknown = verdict.isUnknownGroup();
+            queue.remove(call -> true).forEach(call -> call.failed(verdict.failure()));
+        }
+    }
+
+    /** A server has accepted a connection. */
+    void opened() {
+        isGroupUnknown = false;
+        followLeader();
+        dispatch();
+        dialUntriedOrFail();
+    }
+
+    /** A connection, or the attempt to make one, has ended. */
+    void ended(GroupAttachment server, boolean wasOpen) {
+        if (servers.isClosed()) {
+            return;
+        }
+        if (wasOpen && server.equals(present)) {
+            returnToSessions();
+            if (isChecking) { // for the group default also while idle, to keep learning of new members
+                list.all().forEach(GroupAttachment::connect);
+            }
+        }
+        if (recovery.isCertain()) {
+            servers.closeAfterRecovery();
+        } else {
+            dispatch();
+            dialUntriedOrFail();
+        }
+    }
+
+    private void dialUntriedOrFail() {
+        if (!queue.isEmpty() && !present.isUsable()) {
+            list.all().stream()
+                    .filter(each -> !each.hasFailedWithin(CHECK_INTERVAL.multipliedBy(CHECKS_PER_DIAL)))
+                    .forEach(GroupAttachment::connect);
+            failIfStranded();
+        }
+    }
+
+    /** A server has answered a call that any server could have taken; {@code failure} is null after a success. */
+    void replied(GroupAttachment server, @Nullable RaftException failure) {
+        if (failure != null && isOfServer(failure)) {
+            shun(server, SHUNNED_AFTER_FAILURE);
+            if (server.equals(present)) {
+                isLeaving = true;
+                list.all().forEach(GroupAttachment::connect);
+                dispatch();
+            }
+        } else if (server.equals(present)) {
+            isLeaving = false;
+            isLeaderFresh = true;
+        }
+    }
+
+    private static boolean isOfServer(RaftException failure) {
+        return failure instanceof UnreachableException
+                || failure instanceof NotLeaderException
+                || failure instanceof OutcomeUnknownException
+                || failure instanceof ReadTimeoutException;
+    }
+
+    private void shun(GroupAttachment server, int time) {
+        shunned.merge(server, checks + time, Math::max);
+    }
+
+    void leaderReported(GroupAttachment server) {
+        if (server.equals(present)) {
+            isLeaderFresh = true;
+            followLeader();
+        }
+        dispatch(); // the server may have joined the cluster
+    }
+
+    /** The leader may be a host whose address was not known when it was reported. */
+    void membersLearned() {
+        if (present.isAtHost()) {
+            followLeader();
+        }
+    }
+
+    /**
+     * While a listed lone node works, the client does not leave the listed ones: they may be the only ones it may use.
+     * With hosts, that would send the requests of all groups through the few that are listed.
+     */
+    private void followLeader() {
+        String leader = present.leader();
+        if (!isLeaderFresh || leader.equals(present.server().id().value())) {
+            return;
+        }
+        for (GroupAttachment each : list.all()) {
+            if (each.server().id().value().equals(leader)
+                    && (each.isListed() || !present.isListed() || present.isAtHost())
+                    && !shunned.containsKey(each)) {
+                if (each.isUsable()) {
+                    moveTo(each);
+                    return;
+                } else if (!each.hasFailedWithin(LEADER_REDIAL)) {
+                    each.connect();
+                }
+            }
+        }
+    }
+
+    private void checkLater() {
+        if (!isChecking) {
+            isChecking = true;
+            servers.schedule(CHECK_INTERVAL, this::check);
+        }
+    }
+
+    /** Watches need no checks at a host: it fails those that it cannot serve, and a silent connection is closed. */
+    private boolean isIdle() {
+        return queue.isEmpty() && shunned.isEmpty() && list.all().stream().noneMatch(GroupAttachment::isBusy);
+    }
+
+    private void check() {
+        isChecking = false;
+        if (servers.isClosed()) {
+            return;
+        }
+        if (servers.isQuietWhenIdle() && isIdle()) {
+            stalls.forget();
+            checkRecovery();
+            return;
+        }
+        checkLater();
+        checks++;
+        shunned.values().removeIf(until -> until <= checks);
+        long now = servers.nanoTime();
+        boolean hasTimedOut = false;
+        for (GroupAttachment each : list.all()) {
+            hasTimedOut |= each.check(now);
+        }
+        expireQueued(now);
+        if (servers.group().equals(Frame.HOST)) {
+            return; // each call names its host
+        }
+        stalls.check(present, hasTimedOut).forEach(this::leave);
+        followLeader();
+        dispatch();
+        if (!queue.isEmpty() && !present.isUsable() && checks % CHECKS_PER_DIAL == 0) {
+            list.addHosts(); // one that does not answer must not hold up the search
+            list.all().forEach(GroupAttachment::connect);
+            failIfStranded();
+        } else if (isLeaving && checks % CHECKS_PER_DIAL == 0) {
+            list.addHosts().forEach(GroupAttachment::connect); // the replica may not know that its group has moved
+        }
+        checkRecovery();
+    }
+
+    private void checkRecovery() {
+        if (recovery.check()) {
+            servers.closeAfterRecovery();
+        }
+    }
+
+    private void expireQueued(long now) {
+        boolean isUsable = present.isUsable();
+        List<Call> ended = queue.remove(call -> call.answer().isDone()
+                || (now - call.deadline >= 0 && (!isUsable || call.session() == Call.NO_SESSION)));
+        if (!ended.isEmpty()) {
+            Duration time = servers.options().requestTimeout();
+            String reason = isUsable
+                    ? "the request was not sent within " + time + ": the link to " + present.server() + " is too slow"
+                    : "no connection within " + time + ": " + list.problems();
+            ended.forEach(call -> call.failed(new UnreachableException(reason)));
+        }
+    }
+
+    private void leave(StallDetector.Stall stall) {
+        GroupAttachment server = stall.server();
+        shun(server, SHUNNED_AFTER_STALL);
+        if (server.equals(present)) {
+            servers.log().info(server + ": " + stall.reason() + "; moving to " + stall.better());
+            moveTo(stall.better());
+        }
+        server.abandon(stall.reason());
+    }
+
+    /** Fails all calls, because the client is closed. */
+    void close() {
+        isClosed = true;
+        queue.remove(call -> true).forEach(call -> call.failed(servers.stopped()));
+        list.all().forEach(server -> server.close(Servers.CLOSED));
+    }
+}

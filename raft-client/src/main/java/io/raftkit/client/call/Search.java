@@ -1,0 +1,74 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.UnreachableException;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.NodeId;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Draws the conclusion after all servers that a client knows have failed or refused to serve its group. */
+final class Search {
+    /** With more hosts than this, a failure counts them instead of naming them. */
+    private static final int MAX_NAMED = 10;
+
+    /**
+     * Why no server takes the calls.
+     *
+     * @param reason the message of their failure
+     * @param isCertain whether the same request would fail again
+     * @param isUnknownGroup whether the group does not seem to exist, so that no call should wait for it
+     */
+    record Verdict(String reason, boolean isCertain, boolean isUnknownGroup) {
+        RaftException failure() {
+            return isCertain ? new InvalidRequestException(reason) : new UnreachableException(reason);
+        }
+    }
+
+    private Search() {}
+
+    static Verdict conclude(Servers servers) {
+        ServerList list = servers.list();
+        List<NodeId> denying = list.all().stream()
+                .filter(each -> each.needs(Remedy.NO_GROUP))
+                .map(each -> each.server().id())
+                .distinct()
+                .toList();
+        if (denying.isEmpty()) {
+            boolean isTokenWrong = list.members().stream().allMatch(each -> each.needs(Remedy.RIGHT_TOKEN));
+            String group = servers.isQuietWhenIdle() ? "group " + servers.group() + ": " : "";
+            return new Verdict(group + list.problems(), isTokenWrong, false);
+        }
+        List<GroupAttachment> others = list.all().stream()
+                .filter(each -> !denying.contains(each.server().id()))
+                .toList();
+        List<NodeId> awaited = servers.client().addresses().withoutAddress();
+        String asked = denying.size() > MAX_NAMED
+                ? denying.size() + " hosts"
+                : denying.stream().map(NodeId::value).collect(Collectors.joining(", "));
+        if (others.isEmpty() && awaited.isEmpty()) {
+            return new Verdict(
+                    "there is no group " + servers.group() + ": asked " + asked + advice(servers), true, true);
+        }
+        String problems = Stream.concat(
+                        others.stream().flatMap(each -> each.problem().stream()),
+                        awaited.stream().map(id -> "the client port of " + id + " is not known yet"))
+                .collect(Collectors.joining("; "));
+        // A misspelt name must not cost a requestTimeout whenever one host is down.
+        boolean isUnlikely = servers.cluster().equals(ClusterId.NONE)
+                && awaited.isEmpty()
+                && denying.size() > others.size()
+                && others.stream().noneMatch(each -> each.isOpen() || each.needs(Remedy.WAIT));
+        return new Verdict("the group " + servers.group() + " is not at " + asked + "; " + problems, false, isUnlikely);
+    }
+
+    private static String advice(Servers servers) {
+        if (!servers.client().addresses().hasHosts()) {
+            return ". These are lone nodes, which a client reaches without a group's name";
+        }
+        return servers.isQuietWhenIdle() ? "" : ". These are hosts of groups: name one";
+    }
+}

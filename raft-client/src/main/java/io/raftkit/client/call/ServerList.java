@@ -1,0 +1,110 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.MemberPorts;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/**
+ * The addresses that a client knows: those that its user has listed, which it keeps for good, followed by those that it
+ * has learned from the cluster. Changed on the event loop, read on any thread.
+ */
+public final class ServerList {
+    private final AddressBook addresses;
+    private final BiFunction<Endpoint, Boolean, GroupAttachment> create;
+    private volatile List<GroupAttachment> all;
+    private volatile List<GroupAttachment> members;
+    private long configurationIndex;
+
+    /** {@code create} takes an address, and whether it is listed. */
+    ServerList(AddressBook addresses, BiFunction<Endpoint, Boolean, GroupAttachment> create) {
+        this.addresses = addresses;
+        this.create = create;
+        this.all = addresses.listed().stream()
+                .map(each -> create.apply(each, true))
+                .toList();
+        this.members = all;
+    }
+
+    public List<GroupAttachment> all() {
+        return all;
+    }
+
+    /** The servers that are not known to have left the cluster; never none. */
+    public List<GroupAttachment> members() {
+        return members;
+    }
+
+    /**
+     * The server with this id, at an address that has not failed if there is one.
+     *
+     * @throws IllegalArgumentException if the client does not know it
+     */
+    GroupAttachment get(NodeId id) {
+        return all.stream()
+                .filter(each -> each.server().id().equals(id))
+                .min(Comparator.comparing(GroupAttachment::hasFailed))
+                .orElseThrow(() -> new IllegalArgumentException("this client was not told the address of " + id
+                        + ", only those of "
+                        + all.stream().map(GroupAttachment::server).toList()));
+    }
+
+    /** The servers that have recently failed, and why. */
+    String problems() {
+        return all.stream().flatMap(each -> each.problem().stream()).collect(Collectors.joining("; "));
+    }
+
+    /**
+     * Adds the addresses of new members and of those that have moved, and forgets learned ones that are out of date.
+     *
+     * @param source the server that has sent the directory, as the client has dialled it
+     * @param isOnThisHost whether that server is on the client's host, so that loopback addresses mean the same to both
+     */
+    void learn(MemberPorts directory, Endpoint source, boolean isOnThisHost) {
+        if (directory.configurationIndex() < configurationIndex) {
+            return;
+        }
+        configurationIndex = directory.configurationIndex();
+        List<GroupAttachment> before = all;
+        List<GroupAttachment> next = new ArrayList<>(before);
+        next.removeIf(each -> !each.isListed() && isOutdated(each.server(), directory));
+        addMissing(addresses.unlisted(directory, source, isOnThisHost), next);
+        all = List.copyOf(next);
+        next.removeIf(each -> !directory.members().contains(each.server().id()));
+        members = next.isEmpty() ? all : List.copyOf(next);
+        before.stream().filter(each -> !all.contains(each)).forEach(each -> each.close("it has left or moved"));
+    }
+
+    /** Adds all hosts that the client has heard of, until it learns the members again. Returns the new ones. */
+    public List<GroupAttachment> addHosts() {
+        List<GroupAttachment> next = new ArrayList<>(all);
+        addMissing(addresses.learned(), next);
+        List<GroupAttachment> added = next.subList(all.size(), next.size());
+        all = List.copyOf(next);
+        return added;
+    }
+
+    /** Whether {@link #addHosts} would add none. */
+    boolean hasAllHosts() {
+        return addresses.learned().stream()
+                .allMatch(host -> all.stream().anyMatch(each -> AddressBook.isSame(each.server(), host)));
+    }
+
+    private void addMissing(List<Endpoint> named, List<GroupAttachment> target) {
+        for (Endpoint address : named) {
+            if (target.stream().noneMatch(each -> AddressBook.isSame(each.server(), address))) {
+                target.add(create.apply(address, false));
+            }
+        }
+    }
+
+    private static boolean isOutdated(Endpoint learned, MemberPorts directory) {
+        return !directory.members().contains(learned.id())
+                || directory.addresses().stream()
+                        .anyMatch(each -> each.id().equals(learned.id()) && !each.equals(learned));
+    }
+}

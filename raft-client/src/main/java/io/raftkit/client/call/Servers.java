@@ -1,0 +1,180 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Mailbox;
+import io.raftkit.error.NodeStoppedException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.transport.netty.wire.TransportLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The servers that a client knows for one group, and the cluster that they form. */
+public final class Servers {
+    static final String CLOSED = "the client is closed";
+
+    private final Connections client;
+    private final String group;
+    private final Bytes prefix;
+    private final ServerList list;
+    private final Router router;
+    private final Mailbox<Call> mailbox;
+    private final Set<Runnable> onClose = ConcurrentHashMap.newKeySet();
+    private volatile ClusterId cluster = ClusterId.NONE;
+
+    /** Why the group was closed; null while it is open. */
+    private final AtomicReference<@Nullable String> end = new AtomicReference<>();
+
+    /** {@code group} is the name of a group, or {@link Frame#HOST}. */
+    Servers(Connections client, String group) {
+        this.client = client;
+        this.group = group;
+        this.prefix = Frame.prefix(group);
+        this.list =
+                new ServerList(client.addresses(), (server, isListed) -> new GroupAttachment(server, isListed, this));
+        this.router = new Router(this, list);
+        this.mailbox = new Mailbox<>(client.loop(), router::take);
+    }
+
+    public Connections client() {
+        return client;
+    }
+
+    String group() {
+        return group;
+    }
+
+    /** The bytes that name the group in a frame. */
+    Bytes prefix() {
+        return prefix;
+    }
+
+    /**
+     * Whether the client has neither a timer nor traffic for this group while no answer is due. Only the group {@code
+     * default} may be served by lone nodes and by earlier releases, which the client has to watch itself.
+     */
+    boolean isQuietWhenIdle() {
+        return !group.equals(GroupId.DEFAULT.value());
+    }
+
+    ClientSettings options() {
+        return client.options();
+    }
+
+    TransportLog log() {
+        return client.log();
+    }
+
+    public ServerList list() {
+        return list;
+    }
+
+    Router router() {
+        return router;
+    }
+
+    /** The ids of all servers, the present one first. */
+    List<NodeId> ids() {
+        return Stream.concat(Stream.of(router.present()), list.members().stream())
+                .map(each -> each.server().id())
+                .distinct()
+                .toList();
+    }
+
+    /** See {@link ServerList#get}. */
+    public GroupAttachment get(NodeId id) {
+        return list.get(id);
+    }
+
+    /** Sends a call that was admitted, from any thread. */
+    void send(Call call) {
+        mailbox.add(call);
+    }
+
+    /** The cluster that the client belongs to; {@code NONE} until it has been connected. */
+    ClusterId cluster() {
+        return cluster;
+    }
+
+    /** Whether a server belongs to the client's cluster, or to none yet. The first server decides which one it is. */
+    boolean accepts(ClusterId named) {
+        if (cluster.equals(ClusterId.NONE)) {
+            cluster = named;
+        }
+        return named.equals(ClusterId.NONE) || named.equals(cluster);
+    }
+
+    /** See {@link Connections#schedule}. */
+    public void schedule(Duration delay, Runnable task) {
+        client.schedule(delay, task);
+    }
+
+    /** See {@link Connections#scheduleOnTimer}. */
+    void scheduleOnTimer(Duration delay, Runnable task) {
+        client.scheduleOnTimer(delay, task);
+    }
+
+    /** Runs code of the application that may block. */
+    void executeApart(Runnable task) {
+        client.executeApart(task);
+    }
+
+    /** Whether answers or deadlines depend on the current thread. */
+    boolean isOwnThread() {
+        return client.isOwnThread();
+    }
+
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    boolean isClosed() {
+        return end.get() != null;
+    }
+
+    public NodeStoppedException stopped() {
+        return new NodeStoppedException(Objects.requireNonNullElse(end.get(), CLOSED));
+    }
+
+    /** Calls {@code action} when the group is closed, or at once if it was; perhaps several times. */
+    public void onClose(Runnable action) {
+        onClose.add(action);
+        if (isClosed()) {
+            action.run();
+        }
+    }
+
+    /** Removes an action that was registered with {@link #onClose}. */
+    public void forget(Runnable action) {
+        onClose.remove(action);
+    }
+
+    /** Closes what belongs to a cluster that has ended: the group, or the client if it is used for nothing else. */
+    void closeAfterRecovery() {
+        if (isQuietWhenIdle() || client.isShared()) {
+            String reason = "the cluster of the group " + group + " has ended, because the group was recovered,"
+                    + " restored or created again: call client.group again, and open new sessions";
+            log().warn(reason + ". " + list.problems());
+            close(reason);
+        } else {
+            log().warn("closing this client, because its cluster has ended, perhaps in a recovery: " + list.problems());
+            client.close();
+        }
+    }
+
+    /** Ends the sessions and calls of this group. */
+    void close(String reason) {
+        if (end.compareAndSet(null, reason)) {
+            onClose.forEach(Runnable::run);
+            client.execute(router::close);
+        }
+    }
+}

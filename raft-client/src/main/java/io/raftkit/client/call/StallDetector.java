@@ -1,0 +1,222 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.ServerReports;
+import io.raftkit.error.RaftException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds servers that leave calls waiting although another server could answer them. While calls wait, it asks all
+ * servers for their status, in rounds, and compares them. Waiting alone proves nothing: the link, the query or the
+ * whole cluster may be slow. Servers of all releases report their status. Used on the event loop.
+ */
+final class StallDetector {
+    /** In checks of the {@link Router}: 2.5 s. Also the time between rounds while only watches wait. */
+    static final int LONGEST_PATIENCE = 25;
+
+    private static final int SHORTEST_PATIENCE = 4;
+
+    /** An idle session may have used half of its timeout when it sends a request, and an election needs time too. */
+    private static final int PATIENCES_PER_SESSION = 6;
+
+    private static final int PATIENCES_PER_REQUEST = 4;
+
+    /** By default, five seconds while calls wait. */
+    private static final int ROUNDS_TO_CATCH_UP = 4;
+
+    /** A server that should be left, and one that can take its calls. */
+    record Stall(GroupAttachment server, String reason, GroupAttachment better) {}
+
+    private final Servers servers;
+    private final ServerList list;
+    private final Runnable onLeader;
+    private final AtomicInteger patience = new AtomicInteger(LONGEST_PATIENCE);
+
+    /** The reports of the present round. Each round has a new map, so that late reports do not enter it. */
+    private Map<GroupAttachment, NodeStatus> reports = new HashMap<>();
+
+    private Map<GroupAttachment, NodeStatus> earlier = Map.of();
+    private final Map<GroupAttachment, Probe> probes = new HashMap<>();
+    private int checksSinceRound = LONGEST_PATIENCE;
+    private int checksWithoutLeader;
+
+    /** {@code onLeader} is called for each report that names a leader. */
+    StallDetector(Servers servers, ServerList list, Runnable onLeader) {
+        this.servers = servers;
+        this.list = list;
+        this.onLeader = onLeader;
+        shorten(servers.options().requestTimeout().dividedBy(PATIENCES_PER_REQUEST));
+    }
+
+    /** The checks after which a server that owes a reply counts as silent. */
+    int patience() {
+        return patience.get();
+    }
+
+    /** A session with this timeout depends on the client. From any thread. */
+    void sessionOpens(Duration timeout) {
+        shorten(timeout.dividedBy(PATIENCES_PER_SESSION));
+    }
+
+    private void shorten(Duration time) {
+        int checks = (int) Math.max(SHORTEST_PATIENCE, time.dividedBy(Router.CHECK_INTERVAL));
+        patience.accumulateAndGet(checks, Math::min);
+    }
+
+    /** Returns the servers to leave, and begins a round if one is due. Once per check. */
+    List<Stall> check(GroupAttachment present, boolean hasTimedOut) {
+        List<Stall> stalls = new ArrayList<>();
+        if (checksSinceRound++ < LONGEST_PATIENCE && !reports.isEmpty()) {
+            for (GroupAttachment server : list.all()) {
+                stall(server)
+                        .filter(found ->
+                                server.equals(present) || server.hasWaiting(1, true) || server.hasWaiting(1, false))
+                        .ifPresent(stalls::add);
+            }
+        }
+        checksWithoutLeader = present.isUsable() && !present.leader().isEmpty() ? 0 : checksWithoutLeader + 1;
+        if (isRoundDue(hasTimedOut)) {
+            beginRound();
+        }
+        return stalls;
+    }
+
+    /** The checks pause, so the reports would be out of date at the next one. */
+    void forget() {
+        reports = new HashMap<>();
+        earlier = Map.of();
+        checksSinceRound = LONGEST_PATIENCE;
+        checksWithoutLeader = 0;
+    }
+
+    private boolean isRoundDue(boolean hasTimedOut) {
+        int half = patience() / 2;
+        if (checksSinceRound < half) {
+            return false;
+        }
+        if (hasTimedOut
+                || list.all().stream().anyMatch(each -> each.hasWaiting(half, false) || each.isSilentFor(half))) {
+            return true;
+        }
+        // A caller with a short timeout of its own never leaves a call waiting for long.
+        return checksSinceRound >= LONGEST_PATIENCE
+                && (checksWithoutLeader >= half
+                        || list.all().stream().anyMatch(each -> each.takeGivenUp() || each.hasWaiting(half, true)));
+    }
+
+    private void beginRound() {
+        earlier = reports;
+        reports = new HashMap<>();
+        checksSinceRound = 0;
+        for (GroupAttachment server : list.all()) {
+            if (!probes.containsKey(server)) {
+                Probe probe = new Probe(server);
+                probes.put(server, probe);
+                server.add(probe);
+            }
+        }
+    }
+
+    private Optional<Stall> stall(GroupAttachment server) {
+        for (GroupAttachment other : list.all()) {
+            NodeStatus theirs = reports.get(other);
+            if (!other.equals(server)
+                    && other.isUsable()
+                    && theirs != null
+                    && hasLeader(theirs)
+                    && !other.isSilentFor(patience())) {
+                String reason = compare(server, theirs, earlier.get(other));
+                if (!reason.isEmpty()) {
+                    return Optional.of(new Stall(server, reason, other));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Why the server is worse than one that has a leader; empty if it is not. */
+    private String compare(GroupAttachment server, NodeStatus theirs, @Nullable NodeStatus theirsBefore) {
+        NodeStatus own = reports.get(server);
+        if (server.isSilentFor(patience())) {
+            return "it does not answer";
+        } else if (own == null) {
+            return "";
+        }
+        // The report may be older than the server's last word about the leader.
+        if ((!hasLeader(own) && server.leader().isEmpty())
+                || (own.term() < theirs.term() && isUnchanged(server, own))) {
+            return "it has lost the leader";
+        }
+        NodeStatus ownBefore = earlier.get(server);
+        return ownBefore == null || theirsBefore == null
+                ? ""
+                : lag(ownBefore.lastApplied(), own.lastApplied(), theirsBefore.lastApplied());
+    }
+
+    /**
+     * Why a server will not soon have applied what another had in the earlier round; empty if it will. After a restart,
+     * a server applies its log again, which may take longer than any call waits.
+     */
+    static String lag(long appliedBefore, long applied, long theirsBefore) {
+        long missing = theirsBefore - applied;
+        if (missing <= 0 || missing <= (applied - appliedBefore) * ROUNDS_TO_CATCH_UP) {
+            return "";
+        }
+        return applied == appliedBefore ? "it applies no entries" : "it is at least " + missing + " entries behind";
+    }
+
+    private static boolean isUnchanged(GroupAttachment server, NodeStatus report) {
+        return server.leader().equals(String.valueOf(report.leader()));
+    }
+
+    private static boolean hasLeader(NodeStatus status) {
+        return status.leader() != null && status.configuration().concerns(status.id());
+    }
+
+    /** Asks one server for its status. A server has one at a time. */
+    private final class Probe extends Call {
+        private final GroupAttachment server;
+        private final Map<GroupAttachment, NodeStatus> round = reports;
+        private final CompletableFuture<Void> never = new CompletableFuture<>();
+
+        Probe(GroupAttachment server) {
+            super(
+                    Frame.request(Kind.STATUS, Bytes.EMPTY),
+                    servers.nanoTime() + Duration.ofMinutes(1).toNanos(),
+                    server);
+            this.server = server;
+        }
+
+        @Override
+        CompletableFuture<?> answer() {
+            return never;
+        }
+
+        @Override
+        void answered(Frame reply) {
+            probes.remove(server);
+            NodeStatus status = ServerReports.decode(reply.body()).status();
+            // A first report may have waited for the connection, and is fresh all the same.
+            (checksWaited <= checksSinceRound ? reports : round).put(server, status);
+            if (server.isUsable() && hasLeader(status)) {
+                onLeader.run();
+            }
+        }
+
+        @Override
+        void failed(RaftException failure) {
+            probes.remove(server);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.raftkit.client.port;
+
+import io.netty.channel.Channel;
+import io.raftkit.client.protocol.Failure;
+import io.raftkit.client.protocol.FairShare;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.Limits;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.OverloadedException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the memory that one client holds at a server. Stops reading from the client while it does not read its
+ * answers. With one group, it also stops while the client has too many unanswered requests. With many, one stuck group
+ * would then hold up all, so it refuses the requests of a group that has used its {@link FairShare}.
+ */
+final class FlowControl {
+    /** {@link Limits#MAX_LOAD} for all groups of a connection. */
+    static final long MAX_SHARED_LOAD = 2 * Limits.MAX_LOAD;
+
+    /** A group without unanswered requests may send one of this size, however much the others hold. */
+    private static final int SMALL_REQUEST_BYTES = 4 << 10;
+
+    /** While this many bytes of answers are unread, the client gets failures instead of further answers. */
+    private static final long MAX_UNREAD = Limits.MAX_FRAME_BYTES / 2;
+
+    private final boolean isShared;
+
+    /** The bytes of answers that the socket has not taken yet. */
+    private final AtomicLong unreadBytes = new AtomicLong();
+
+    private long load;
+
+    FlowControl(boolean isShared) {
+        this.isShared = isShared;
+    }
+
+    void requested(int cost) {
+        load += cost;
+    }
+
+    void replied(int cost) {
+        load -= cost;
+    }
+
+    boolean isIdle() {
+        return load == 0;
+    }
+
+    /** Whether a request may be served. It is already counted, here and in the load of its group. */
+    boolean hasRoom(long ofGroup, int cost) {
+        return !isShared
+                || (FairShare.allows(MAX_SHARED_LOAD, load, ofGroup, cost)
+                        && (load - cost <= MAX_SHARED_LOAD || cost <= SMALL_REQUEST_BYTES));
+    }
+
+    /** The reply, or a failure if the client has too many unread answers. On any thread. */
+    Frame unlessUnread(Kind request, Frame reply) {
+        Frame sent = reply;
+        if (unreadBytes.get() > MAX_UNREAD) {
+            String reason = "the client has not read " + MAX_UNREAD + " bytes of earlier answers";
+            sent = Failure.encode(
+                    reply.number(),
+                    request.hasEffect() ? new OutcomeUnknownException(reason) : new OverloadedException(reason));
+        }
+        unreadBytes.addAndGet(sent.body().length());
+        return sent;
+    }
+
+    /** The socket has taken so many bytes of answers, or is closed. */
+    void written(long bytes) {
+        unreadBytes.addAndGet(-bytes);
+    }
+
+    void readOrWait(Channel channel) {
+        boolean isReading = channel.config().isAutoRead();
+        long limit = isShared ? MAX_SHARED_LOAD + 2L * Limits.MAX_FRAME_BYTES : Limits.MAX_LOAD; // refusals come first
+        if (isReading && (load > limit || !channel.isWritable())) {
+            channel.config().setAutoRead(false);
+        } else if (!isReading && load <= limit / 2 && channel.isWritable()) {
+            channel.config().setAutoRead(true);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.raftkit.client.port;
+
+import io.raftkit.RaftNode;
+import io.raftkit.client.ClientPort;
+import io.raftkit.client.protocol.ClientHandshake.Refusal;
+import io.raftkit.client.protocol.MemberPorts;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.transport.netty.HostPort;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link ClientPort} serves: a lone node, or the groups of a host. Used on the event loop of the port. */
+public interface PortTarget extends AutoCloseable {
+    NodeId id();
+
+    /** The node of a group; that of a lone node is the group {@code default}. */
+    Optional<RaftNode> node(String group);
+
+    /** Why clients should not ask this server for the group; empty if they may. */
+    Optional<Refusal> refusal(String group);
+
+    /** Makes the port known to the other servers. {@code own} may have a wildcard as its host. */
+    void advertise(HostPort own);
+
+    /** Updates the client ports of the other servers, and returns false if the node is not started yet. */
+    boolean refresh();
+
+    /** The members of a node's group; null if it is no member, so that its own knowledge is out of date. */
+    @Nullable
+    MemberPorts directory(RaftNode node);
+
+    @Override
+    default void close() {}
+
+    /** A node without a host. It serves clients in any condition, and tells them why it fails their requests. */
+    final class Lone implements PortTarget {
+        private final RaftNode node;
+        private @Nullable Advertisement advertisement;
+        private @Nullable MemberPorts directory;
+
+        public Lone(RaftNode node) {
+            this.node = node;
+        }
+
+        @Override
+        public NodeId id() {
+            return node.id();
+        }
+
+        @Override
+        public Optional<RaftNode> node(String group) {
+            return Optional.of(node);
+        }
+
+        @Override
+        public Optional<Refusal> refusal(String group) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void advertise(HostPort own) {
+            advertisement = new Advertisement(node, own);
+        }
+
+        @Override
+        public boolean refresh() {
+            NodeStatus status;
+            try {
+                status = node.status();
+            } catch (IllegalStateException e) {
+                return false;
+            }
+            directory = advertisement == null ? null : advertisement.refresh(status);
+            return true;
+        }
+
+        @Override
+        public @Nullable MemberPorts directory(RaftNode asked) {
+            return directory;
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package io.raftkit.client.port;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.raftkit.RaftNode;
+import io.raftkit.client.protocol.ClientHandshake;
+import io.raftkit.client.protocol.ClientHandshake.Refusal;
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.MemberPorts;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
+import io.raftkit.transport.netty.wire.ProtocolViolationException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The differences between the two protocols. The handshake chooses one object for each connection. */
+sealed interface Protocol {
+    String DEFAULT = GroupId.DEFAULT.value();
+
+    static Protocol choose(PortTarget server, ClientHandshake.Hello hello) {
+        return server instanceof HostTarget host && hello.revision() >= ClientHandshake.GROUPS_REVISION
+                ? new ManyGroups(host)
+                : new OneGroup(server);
+    }
+
+    int revision();
+
+    FlowControl newFlowControl();
+
+    /** The node to which the handshake itself attaches the client. */
+    @Nullable
+    RaftNode firstNode();
+
+    /** Why the handshake fails, given the result of {@link #firstNode}. */
+    Optional<Refusal> refusal(@Nullable RaftNode first);
+
+    String groupOf(Bytes frame) throws ProtocolViolationException;
+
+    Frame decode(Bytes frame) throws ProtocolViolationException;
+
+    boolean canAttach(String group);
+
+    /** Begins to serve a request for {@link Frame#HOST}. {@code token} is the client's. */
+    CompletableFuture<Bytes> serveHost(Frame request, String token) throws ProtocolViolationException;
+
+    /** Writes frames without a flush. */
+    void append(Channel channel, String group, List<Frame> frames);
+
+    /** Writes the other hosts if they have changed, and returns whether they have. */
+    boolean appendHosts(Channel channel);
+
+    /** Refuses or ends an attachment. */
+    void appendEnd(Channel channel, String group, long attachment, Refusal refusal);
+
+    /** Protocol 1: the connection is the attachment to the group {@code default}. */
+    record OneGroup(PortTarget server) implements Protocol {
+        @Override
+        public int revision() {
+            return ClientHandshake.REVISION;
+        }
+
+        @Override
+        public FlowControl newFlowControl() {
+            return new FlowControl(false);
+        }
+
+        @Override
+        public @Nullable RaftNode firstNode() {
+            return server.node(DEFAULT).orElse(null);
+        }
+
+        @Override
+        public Optional<Refusal> refusal(@Nullable RaftNode first) {
+            return server.refusal(DEFAULT)
+                    .map(Refusal::reason)
+                    .or(() -> first == null ? Optional.of("the group default is starting") : Optional.empty())
+                    .map(reason -> new Refusal(
+                            Remedy.ANOTHER_SERVER, reason + "; a client of an earlier release reaches no other group"));
+        }
+
+        @Override
+        public String groupOf(Bytes frame) {
+            return DEFAULT;
+        }
+
+        @Override
+        public Frame decode(Bytes frame) throws ProtocolViolationException {
+            return Frame.decode(frame);
+        }
+
+        @Override
+        public boolean canAttach(String group) {
+            return false;
+        }
+
+        @Override
+        public CompletableFuture<Bytes> serveHost(Frame request, String token) {
+            throw new IllegalStateException("no frame of protocol 1 is for the host");
+        }
+
+        @Override
+        public void append(Channel channel, String group, List<Frame> frames) {
+            Frame.append(channel, Bytes.EMPTY, frames);
+        }
+
+        @Override
+        public boolean appendHosts(Channel channel) {
+            return false;
+        }
+
+        @Override
+        public void appendEnd(Channel channel, String group, long attachment, Refusal refusal) {
+            var unused = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    /** Protocol 2: each frame names its group, and the client attaches itself to each. */
+    final class ManyGroups implements Protocol {
+        private final HostTarget host;
+        private @Nullable MemberPorts reportedHosts;
+
+        ManyGroups(HostTarget host) {
+            this.host = host;
+        }
+
+        @Override
+        public int revision() {
+            return ClientHandshake.GROUPS_REVISION;
+        }
+
+        @Override
+        public FlowControl newFlowControl() {
+            return new FlowControl(true);
+        }
+
+        @Override
+        public @Nullable RaftNode firstNode() {
+            return null;
+        }
+
+        @Override
+        public Optional<Refusal> refusal(@Nullable RaftNode first) {
+            return Optional.empty();
+        }
+
+        @Override
+        public String groupOf(Bytes frame) throws ProtocolViolationException {
+            return Frame.groupOf(frame);
+        }
+
+        @Override
+        public Frame decode(Bytes frame) throws ProtocolViolationException {
+            return Frame.decode(Frame.withoutGroup(frame));
+        }
+
+        @Override
+        public boolean canAttach(String group) {
+            try {
+                return group.equals(Frame.HOST) || !GroupId.of(group).value().isEmpty();
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
+        }
+
+        @Override
+        public CompletableFuture<Bytes> serveHost(Frame request, String token) throws ProtocolViolationException {
+            return switch (request.kind()) {
+                case GROUPS -> completedFuture(host.report());
+                case PLACE -> host.place(request).thenApply(done -> Bytes.EMPTY);
+                default ->
+                    throw new ProtocolViolationException("a client cannot send " + request.kind() + " without a group");
+            };
+        }
+
+        @Override
+        public void append(Channel channel, String group, List<Frame> frames) {
+            if (!frames.isEmpty()) {
+                Frame.append(channel, Frame.prefix(group), frames);
+            }
+        }
+
+        @Override
+        public boolean appendHosts(Channel channel) {
+            if (host.hosts().equals(reportedHosts)) {
+                return false;
+            }
+            reportedHosts = host.hosts();
+            append(channel, Frame.HOST, List.of(reportedHosts.encode()));
+            return true;
+        }
+
+        /** The client looks for the group at the other hosts next, so it must know the latest of them. */
+        @Override
+        public void appendEnd(Channel channel, String group, long attachment, Refusal refusal) {
+            if (refusal.remedy() == Remedy.NO_GROUP) {
+                host.refresh();
+                appendHosts(channel);
+            }
+            Frame frame = new Frame(Kind.DETACH, attachment, refusal.remedy().code, refusal.reason(), Bytes.EMPTY);
+            append(channel, group, List.of(frame));
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.raftkit.client.port;
+
+import io.raftkit.client.admin.Operation;
+import io.raftkit.client.backup.BackupSender;
+import io.raftkit.client.protocol.Failure;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.Requests;
+import io.raftkit.error.OverloadedException;
+import io.raftkit.error.UnreachableException;
+import io.raftkit.model.Bytes;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * The backups that one client is reading. Runs on the event loop of the port.
+ *
+ * <p>Their requests are of the kind {@link Kind#SNAPSHOT}, with a text of {@link Requests} and a {@code value} that
+ * identifies the backup. A server of an earlier release would close the connection on a new kind. It ignores the text
+ * instead and answers without a piece, so that the client can name the cause.
+ */
+final class ServedBackups {
+
+    private static final int MAX_OPEN = 4;
+
+    private record Open(ServedGroup group, BackupSender sender) {}
+
+    private final Map<Long, Open> open = new HashMap<>();
+
+    static boolean includes(Frame request) {
+        return Requests.operation(request).orElse(null) == Operation.BACKUP;
+    }
+
+    /** Answers a request of an administrator. */
+    void serve(ServedGroup group, Frame request, Consumer<Frame> target) {
+        long number = request.number();
+        var unused = piece(group, request.text(), request.value())
+                .whenComplete((piece, failure) -> target.accept(
+                        failure == null
+                                ? new Frame(Kind.ANSWER, number, 0, "", piece)
+                                : Failure.encode(number, failure)));
+    }
+
+    private CompletableFuture<Bytes> piece(ServedGroup group, String step, long id) {
+        if (step.equals(Requests.BEGIN_BACKUP) && !open.containsKey(id)) {
+            if (open.size() == MAX_OPEN) {
+                throw new OverloadedException("this client is reading " + MAX_OPEN + " backups: close one first");
+            }
+            open.put(id, new Open(group, new BackupSender(group.node().administration())));
+        }
+        Open backup = open.get(id);
+        if (backup == null) {
+            throw new UnreachableException("the connection was lost during the backup: begin it again");
+        }
+        BackupSender sender = backup.sender();
+        if (step.equals(Requests.END_BACKUP)) {
+            open.remove(id);
+            sender.close();
+            return CompletableFuture.completedFuture(Bytes.EMPTY);
+        }
+        return sender.next();
+    }
+
+    /** Releases the backups of a group whose attachment has ended. */
+    void close(ServedGroup group) {
+        open.values().stream()
+                .filter(backup -> backup.group().equals(group))
+                .forEach(backup -> backup.sender().close());
+        open.values().removeIf(backup -> backup.group().equals(group));
+    }
+
+    /** Releases all backups, because the connection has ended. */
+    void close() {
+        open.values().forEach(backup -> backup.sender().close());
+        open.clear();
+    }
+}

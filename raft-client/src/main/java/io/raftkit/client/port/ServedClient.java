@@ -1,0 +1,382 @@
+package io.raftkit.client.port;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.raftkit.RaftNode;
+import io.raftkit.client.protocol.Arrivals;
+import io.raftkit.client.protocol.ClientHandshake;
+import io.raftkit.client.protocol.ClientHandshake.Refusal;
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.client.protocol.ClientHandshake.Welcome;
+import io.raftkit.client.protocol.Failure;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.Limits;
+import io.raftkit.client.protocol.Mailbox;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OverloadedException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.transport.netty.wire.ConnectionErrorHandler;
+import io.raftkit.transport.netty.wire.FrameDecoder;
+import io.raftkit.transport.netty.wire.FrameWriter;
+import io.raftkit.transport.netty.wire.KeepAlive;
+import io.raftkit.transport.netty.wire.ProtocolViolationException;
+import io.raftkit.transport.netty.wire.TransportLog;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One client's connection to a server. Runs on the event loop of the port. */
+// A failed write or close, or a dropped timer, needs no handling: the connection has ended.
+@SuppressWarnings("FutureReturnValueIgnored")
+public final class ServedClient extends ChannelInboundHandlerAdapter {
+    private static final int OVERHEAD_BYTES = 128;
+
+    /** {@code from} is null if the request has reached no node. */
+    private record Reply(String group, @Nullable ServedGroup from, Frame frame, int load) {}
+
+    private final PortTarget server;
+    private final ClientAuthorizer authorizer;
+    private final EventRequestQuota eventQuota;
+    private final AtomicBoolean isStopping;
+    private final TransportLog log;
+    private final ServedBackups backups = new ServedBackups();
+    private final Map<String, ServedGroup> groups = new HashMap<>();
+
+    /** The groups that may {@linkplain ServedGroup#awaitsNews await news}. Each turn visits only these. */
+    private final Set<ServedGroup> active = new LinkedHashSet<>();
+
+    private @Nullable Mailbox<Reply> replies;
+    private Right right = Right.NOTHING;
+    private String token = "";
+    private long turn;
+
+    // The handshake replaces both.
+    private Protocol protocol;
+    private FlowControl flow;
+
+    /** Set once the port stops; completes when all replies are written. */
+    private @Nullable CompletableFuture<Void> drained;
+
+    /** Whether the client is of a revision that expects frames other than replies. */
+    private boolean takesNews;
+
+    /** Whether bytes have arrived since the last frame to the client. */
+    private boolean isReplyDue;
+
+    public ServedClient(
+            PortTarget server,
+            ClientAuthorizer authorizer,
+            EventRequestQuota eventQuota,
+            AtomicBoolean stops,
+            TransportLog log) {
+        this.server = server;
+        this.authorizer = authorizer;
+        this.eventQuota = eventQuota;
+        this.isStopping = stops;
+        this.log = log;
+        this.protocol = new Protocol.OneGroup(server);
+        this.flow = protocol.newFlowControl();
+    }
+
+    EventRequestQuota eventQuota() {
+        return eventQuota;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        ctx.executor()
+                .schedule(
+                        () -> {
+                            if (replies == null && ctx.channel().isActive()) {
+                                ctx.fireExceptionCaught(new ProtocolViolationException(
+                                        "no handshake within " + Limits.HANDSHAKE_TIMEOUT));
+                            }
+                        },
+                        Limits.HANDSHAKE_TIMEOUT.toNanos(),
+                        TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        groups.values().forEach(ServedGroup::cancelAll);
+        if (drained != null) {
+            drained.complete(null);
+        }
+        backups.close();
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws ProtocolViolationException {
+        Bytes frame = (Bytes) message;
+        if (replies == null) {
+            greet(ctx, ClientHandshake.decodeHello(frame));
+        } else if (!frame.isEmpty()) { // otherwise a keep-alive
+            String group = protocol.groupOf(frame);
+            Frame request = protocol.decode(frame);
+            switch (request.kind()) {
+                case ATTACH -> attach(ctx.channel(), group, request.number());
+                case DETACH -> detach(groups.get(group));
+                case CANCEL -> Optional.ofNullable(groups.get(group)).ifPresent(each -> each.cancel(request.number()));
+                default -> serve(replies, group, request, frame.length() + OVERHEAD_BYTES);
+            }
+            flow.readOrWait(ctx.channel());
+        }
+    }
+
+    private void greet(ChannelHandlerContext ctx, ClientHandshake.Hello hello) {
+        protocol = Protocol.choose(server, hello);
+        flow = protocol.newFlowControl();
+        RaftNode node = protocol.firstNode();
+        ClusterId cluster =
+                node == null ? ClusterId.NONE : node.status().configuration().clusterId();
+        Refusal refusal = authorizer
+                .refusal(hello, cluster, ctx.channel().remoteAddress())
+                .or(() -> protocol.refusal(node))
+                .orElse(null);
+        if (refusal != null) {
+            ctx.writeAndFlush(FrameWriter.frame(ctx.alloc(), ClientHandshake.encode(refusal)))
+                    .addListener(ChannelFutureListener.CLOSE);
+            return;
+        }
+        token = hello.token();
+        takesNews = hello.revision() > ClientHandshake.FIRST_REVISION;
+        right = authorizer.rightOf(token);
+        int revision = protocol.revision();
+        ctx.writeAndFlush(FrameWriter.frame(
+                ctx.alloc(), ClientHandshake.encode(new Welcome(cluster, Limits.MAX_FRAME_BYTES, revision))));
+        FrameDecoder decoder = ctx.pipeline().get(FrameDecoder.class);
+        decoder.deliverTo(new FrameDecoder.Aggregator(), Limits.MAX_FRAME_BYTES);
+        ctx.pipeline().addBefore(ctx.pipeline().context(decoder).name(), null, new KeepAlive(Limits.IDLE_TIMEOUT, log));
+        ctx.pipeline().addBefore(ctx.pipeline().context(decoder).name(), null, new Arrivals(() -> isReplyDue = true));
+        ctx.pipeline().get(ConnectionErrorHandler.class).handshakeComplete();
+        replies = new Mailbox<>(ctx.channel().eventLoop(), batch -> send(ctx.channel(), batch));
+        protocol.appendHosts(ctx.channel());
+        if (node != null) {
+            add(ctx.channel(), new ServedGroup(this, server, Protocol.DEFAULT, 0, node));
+        }
+        ctx.flush();
+        checkGroupsLater(ctx);
+    }
+
+    private void attach(Channel channel, String name, long number) throws ProtocolViolationException {
+        if (!protocol.canAttach(name)) {
+            throw new ProtocolViolationException("a client cannot attach to this group");
+        }
+        detach(groups.get(name));
+        RaftNode node = name.equals(Frame.HOST) ? null : server.node(name).orElse(null);
+        Refusal refusal = isStopping.get()
+                ? new Refusal(Remedy.WAIT, "it is stopping")
+                : name.equals(Frame.HOST) ? null : server.refusal(name).orElse(null);
+        if (refusal == null && node == null && !name.equals(Frame.HOST)) {
+            refusal = new Refusal(Remedy.WAIT, "its replica is starting");
+        }
+        if (refusal != null) {
+            protocol.appendEnd(channel, name, number, refusal);
+        } else {
+            ClusterId cluster = node == null
+                    ? ClusterId.NONE
+                    : node.status().configuration().clusterId();
+            protocol.append(
+                    channel, name, List.of(new Frame(Kind.ATTACH, number, 0, "", Bytes.utf8(cluster.toString()))));
+            if (node != null) {
+                add(channel, new ServedGroup(this, server, name, number, node));
+            }
+        }
+        channel.flush();
+    }
+
+    private void add(Channel channel, ServedGroup group) {
+        groups.put(group.name(), group);
+        active.add(group);
+        appendNews(channel, group, List.of());
+    }
+
+    private void detach(@Nullable ServedGroup group) {
+        if (group != null) {
+            groups.remove(group.name());
+            active.remove(group);
+            group.cancelAll();
+            backups.close(group);
+        }
+    }
+
+    /** The queries and event requests that wait for a node. */
+    public int pendingRequests() {
+        return groups.values().stream().mapToInt(ServedGroup::pendingRequests).sum();
+    }
+
+    /** Applies a change of the accepted tokens. */
+    public void checkToken(Channel channel) {
+        if (replies != null) {
+            right = authorizer.rightOf(token);
+            if (right == Right.NOTHING) {
+                log.info("the token of the client at " + channel.remoteAddress() + " is no longer accepted");
+                channel.close();
+            }
+        }
+    }
+
+    /** Refuses further requests. The future completes when the earlier ones are answered, or the client is gone. */
+    public CompletableFuture<Void> drain(Channel channel) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        drained = done;
+        if (replies == null || !channel.isActive()) {
+            channel.close();
+            done.complete(null);
+        } else {
+            groups.values().forEach(group -> group.failEvents(server.id() + " is stopping"));
+            send(channel, List.of());
+        }
+        return done;
+    }
+
+    /** Also releases the nodes of idle groups that have ended. */
+    private void checkGroupsLater(ChannelHandlerContext ctx) {
+        Runnable check = () -> {
+            for (ServedGroup group : groups.values()) {
+                group.checkLeader();
+                if (group.isReplaced()) {
+                    active.add(group);
+                }
+            }
+            if (ctx.channel().isActive()) {
+                checkGroupsLater(ctx);
+            }
+        };
+        ctx.executor().schedule(check, Limits.IDLE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void serve(Mailbox<Reply> replies, String name, Frame request, int cost) throws ProtocolViolationException {
+        ServedGroup group = groups.get(name);
+        Consumer<Frame> target =
+                reply -> replies.add(new Reply(name, group, flow.unlessUnread(request.kind(), reply), cost));
+        flow.requested(cost);
+        if (group != null) {
+            group.requested(cost);
+            group.refresh(turn);
+            active.add(group);
+        }
+        try {
+            // Clients of all releases take NotLeaderException as proof that the request had no effect.
+            if (isStopping.get()) {
+                throw new NotLeaderException(server.id() + " is stopping", null);
+            }
+            authorizer.authorize(right, request);
+            if (name.equals(Frame.HOST)) {
+                protocol.serveHost(request, token)
+                        .whenComplete((body, failure) -> target.accept(
+                                failure == null
+                                        ? new Frame(Kind.ANSWER, request.number(), 0, "", body)
+                                        : Failure.ofPlacement(request.number(), failure)));
+            } else if (group == null) {
+                throw new NotLeaderException(server.id() + " no longer serves the group", null);
+            } else if (request.kind() != Kind.STATUS && !flow.hasRoom(group.load(), cost)) {
+                throw new OverloadedException("the unanswered requests of the group " + name + " at " + server.id()
+                        + " have reached their share of this connection's " + FlowControl.MAX_SHARED_LOAD + " bytes");
+            } else if (ServedBackups.includes(request)) {
+                backups.serve(group, request, target);
+            } else {
+                group.serve(request, target);
+            }
+        } catch (RuntimeException e) {
+            target.accept(Failure.encode(request.number(), e));
+        }
+    }
+
+    /** Fails one of this client's event requests, to free its slot for another client. */
+    void evictEventRequest() {
+        var unused = groups.values().stream().anyMatch(ServedGroup::evictEventRequest);
+    }
+
+    /** Reports changes, and shows a client whose request is still arriving or pending that this server is there. */
+    public void sendNews(Channel channel) {
+        turn++;
+        if (replies != null && channel.isWritable()) {
+            boolean hasNews = protocol.appendHosts(channel);
+            for (ServedGroup group : List.copyOf(active)) {
+                hasNews |= appendNews(channel, group, List.of());
+            }
+            active.removeIf(group -> !group.awaitsNews());
+            if (hasNews) {
+                channel.flush();
+            } else if (takesNews && (isReplyDue || !channel.config().isAutoRead())) {
+                channel.writeAndFlush(FrameWriter.keepAlive(channel.alloc()));
+            }
+            isReplyDue = false;
+        }
+    }
+
+    /** Writes the news of a group, then its replies, then its end if that has come. Returns whether there was any. */
+    private boolean appendNews(Channel channel, ServedGroup group, List<Frame> answers) {
+        group.refresh(turn);
+        List<Frame> frames = takesNews || !answers.isEmpty() || turn == 0 ? group.news(takesNews) : new ArrayList<>();
+        frames.addAll(answers);
+        protocol.append(channel, group.name(), frames);
+        Refusal end = group.end();
+        if (end != null) {
+            detach(group);
+            protocol.appendEnd(channel, group.name(), group.attachment(), end);
+        }
+        return end != null || !frames.isEmpty();
+    }
+
+    /** Sends replies, those of each group preceded by its news. */
+    private void send(Channel channel, List<Reply> batch) {
+        isReplyDue &= batch.isEmpty();
+        Map<String, List<Frame>> byGroup = new LinkedHashMap<>();
+        long answers = 0;
+        for (Reply reply : batch) {
+            flow.replied(reply.load());
+            answers += reply.frame().body().length();
+            byGroup.computeIfAbsent(reply.group(), name -> new ArrayList<>()).add(reply.frame());
+            if (reply.from() != null) {
+                reply.from().replied(reply.frame().number(), reply.load());
+            }
+        }
+        long bytes = answers;
+        if (channel.isActive()) {
+            byGroup.forEach((name, frames) -> {
+                ServedGroup group = groups.get(name);
+                if (group == null) {
+                    protocol.append(channel, name, frames);
+                } else {
+                    appendNews(channel, group, frames);
+                }
+            });
+            channel.flush();
+            flow.readOrWait(channel);
+            // The write of an empty buffer completes after all earlier writes.
+            CompletableFuture<Void> last = flow.isIdle() ? drained : null;
+            channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> {
+                flow.written(bytes);
+                if (last != null) {
+                    last.complete(null);
+                }
+            });
+        } else {
+            flow.written(bytes);
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        flow.readOrWait(ctx.channel());
+        ctx.fireChannelWritabilityChanged();
+    }
+}

@@ -1,0 +1,323 @@
+package io.raftkit.client.port;
+
+import io.raftkit.Administration;
+import io.raftkit.Consistency;
+import io.raftkit.RaftNode;
+import io.raftkit.client.protocol.ClientHandshake.Refusal;
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.client.protocol.Failure;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.Limits;
+import io.raftkit.client.protocol.MemberPorts;
+import io.raftkit.client.protocol.ServerReports;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OverloadedException;
+import io.raftkit.error.ResultTooLongException;
+import io.raftkit.machines.Events;
+import io.raftkit.model.Applied;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Published;
+import io.raftkit.model.Snapshot;
+import io.raftkit.session.SessionRequest;
+import io.raftkit.transport.netty.wire.ProtocolViolationException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One client's attachment to one node: serves its requests, and reports changes. On the event loop of the port. */
+// The callbacks of futures pass on their failures.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class ServedGroup {
+    private final ServedClient client;
+    private final PortTarget server;
+    private final String name;
+    private final long attachment;
+    private final RaftNode node;
+    private final Map<Long, CompletableFuture<List<Published>>> followed = new HashMap<>();
+    private final Map<Long, CompletableFuture<Applied>> reads = new HashMap<>();
+
+    /** The memory of this group's unanswered requests. */
+    private long load;
+
+    private int requests;
+
+    /** Set once the node cannot serve any more. The attachment ends when its requests are answered. */
+    private @Nullable Refusal end;
+
+    private @Nullable MemberPorts directory;
+    private long refreshedIn = -1;
+
+    /** Whether the node knew no leader at the last check. */
+    private boolean hadNoLeader;
+
+    /** The leader last reported to the client. */
+    private @Nullable NodeId reportedLeader;
+
+    /** The cluster last reported to the client. */
+    private ClusterId reportedCluster = ClusterId.NONE;
+
+    private @Nullable MemberPorts reportedDirectory;
+
+    ServedGroup(ServedClient client, PortTarget server, String name, long attachment, RaftNode node) {
+        this.client = client;
+        this.server = server;
+        this.name = name;
+        this.attachment = attachment;
+        this.node = node;
+    }
+
+    String name() {
+        return name;
+    }
+
+    long attachment() {
+        return attachment;
+    }
+
+    RaftNode node() {
+        return node;
+    }
+
+    /** The queries and event requests that wait for the node. */
+    int pendingRequests() {
+        return reads.size() + followed.size();
+    }
+
+    /** Why the attachment ends now; null if it goes on. */
+    @Nullable
+    Refusal end() {
+        return load == 0 ? end : null;
+    }
+
+    /** Whether the client waits for news. Otherwise they precede its next reply, so idle groups cost nothing. */
+    boolean awaitsNews() {
+        return requests > followed.size()
+                || reportedCluster.equals(ClusterId.NONE)
+                || name.equals(GroupId.DEFAULT.value());
+    }
+
+    /** Looks at the members and the condition of the node, once in each turn of the port. */
+    void refresh(long turn) {
+        if (refreshedIn != turn && end == null) {
+            refreshedIn = turn;
+            end = isReplaced()
+                    ? server.refusal(name).orElse(new Refusal(Remedy.WAIT, "its replica was restarted"))
+                    : server.refusal(name).orElse(null);
+            directory = end == null ? server.directory(node) : null;
+            if (end != null) {
+                failEvents(server.id() + ": " + end.reason());
+            }
+        }
+    }
+
+    boolean isReplaced() {
+        return server.node(name).filter(node::equals).isEmpty();
+    }
+
+    /** A node that has lost its leader gets no events, so its clients must follow them at another one. */
+    void checkLeader() {
+        boolean hasNoLeader = !followed.isEmpty() && node.status().leader() == null;
+        if (hasNoLeader && hadNoLeader) {
+            failEvents(node.id() + " has no leader and cannot serve events");
+        }
+        hadNoLeader = hasNoLeader;
+    }
+
+    /** Sends the event requests to another server. */
+    void failEvents(String reason) {
+        List.copyOf(followed.values())
+                .forEach(events -> events.completeExceptionally(new NotLeaderException(reason, null)));
+    }
+
+    /** Ends the requests that have no effect, because the client has gone. */
+    void cancelAll() {
+        List.copyOf(followed.values()).forEach(events -> events.cancel(false));
+        List.copyOf(reads.values()).forEach(read -> read.cancel(false));
+    }
+
+    void cancel(long number) {
+        CompletableFuture<?> pending = followed.containsKey(number) ? followed.get(number) : reads.get(number);
+        if (pending != null) {
+            pending.cancel(false);
+        }
+    }
+
+    /** Begins to serve a request; {@code target} takes its reply on any thread. */
+    void serve(Frame request, Consumer<Frame> target) throws ProtocolViolationException {
+        long number = request.number();
+        if (end != null) {
+            throw new NotLeaderException(server.id() + ": " + end.reason(), null);
+        }
+        switch (request.kind()) {
+            case COMMAND ->
+                propose(request.body())
+                        .whenComplete((applied, failure) ->
+                                target.accept(answer(number, applied, failure == null ? null : ofCommand(failure))));
+            case READ -> read(target, request);
+            case EVENTS -> follow(target, request);
+            case STATUS -> target.accept(new Frame(Kind.ANSWER, number, 0, "", ServerReports.describe(node)));
+            case MEMBERS, TRANSFER, SNAPSHOT ->
+                administer(request)
+                        .whenComplete((index, failure) -> target.accept(
+                                index == null
+                                        ? Failure.encode(number, Objects.requireNonNull(failure))
+                                        : new Frame(Kind.ANSWER, number, index, "", Bytes.EMPTY)));
+            default -> throw new ProtocolViolationException("a client cannot send " + request.kind());
+        }
+    }
+
+    long load() {
+        return load;
+    }
+
+    /** Counts a request until it is {@link #replied}. */
+    void requested(int cost) {
+        load += cost;
+        requests++;
+    }
+
+    /** The reply to this request is sent. */
+    void replied(long number, int cost) {
+        load -= cost;
+        requests--;
+        reads.remove(number);
+        CompletableFuture<List<Published>> events = followed.get(number);
+        if (events != null && events.isDone()) {
+            followed.remove(number);
+            client.eventQuota().release(client);
+        }
+    }
+
+    private void read(Consumer<Frame> target, Frame request) {
+        long number = request.number();
+        CompletableFuture<Applied> read = node.read(request.body(), Consistency.parse(request.text()));
+        reads.put(number, read);
+        read.whenComplete((applied, failure) -> target.accept(answer(number, applied, failure)));
+    }
+
+    private CompletableFuture<Applied> propose(Bytes encoded) {
+        SessionRequest request = SessionRequest.decode(encoded);
+        if (request instanceof SessionRequest.Expire) {
+            throw new InvalidRequestException("only the leader may expire sessions");
+        }
+
+        if (request instanceof SessionRequest.Apply apply) {
+            node.sessions().check(apply.command());
+        }
+        // Other requests have a fixed length. Bytes that a client appends to them must not reach the log.
+        return node.sessions().applyRequest(request instanceof SessionRequest.Apply ? encoded : request.encode());
+    }
+
+    /**
+     * Only the leader knows for certain whether the cluster uses sessions. This server may be catching up, so the
+     * client must ask another one.
+     */
+    private Throwable ofCommand(Throwable failure) {
+        NodeStatus status = node.status();
+        boolean knowsSessions = status.configuration().levels().features() >= Levels.SESSIONS;
+        return failure instanceof InvalidRequestException && !status.isLeader() && !knowsSessions
+                ? new NotLeaderException(String.valueOf(failure.getMessage()), status.leader())
+                : failure;
+    }
+
+    private CompletableFuture<Long> administer(Frame request) {
+
+        Administration administration = node.administration();
+        return switch (request.kind()) {
+            case MEMBERS -> administration.changeMembership(Configuration.decode(request.body()), request.value());
+            case TRANSFER ->
+                (request.text().isEmpty()
+                                ? administration.transferLeadership()
+                                : administration.transferLeadership(NodeId.of(request.text())))
+                        .thenApply(done -> 0L);
+            default -> node.snapshot().thenApply(Snapshot::index);
+        };
+    }
+
+    private static Frame answer(long number, @Nullable Applied applied, @Nullable Throwable failure) {
+        if (applied == null) {
+            return Failure.encode(number, Objects.requireNonNull(failure));
+        }
+        return unlessTooLong(new Frame(Kind.ANSWER, number, applied.index(), "", applied.result()), applied.index());
+    }
+
+    private static Frame unlessTooLong(Frame reply, long index) {
+        int length = reply.body().length();
+        return length > Limits.MAX_FRAME_BYTES / 2
+                ? Failure.encode(
+                        reply.number(),
+                        new ResultTooLongException(
+                                "the answer at index " + index + " has " + length + " bytes, too many for a client",
+                                index))
+                : reply;
+    }
+
+    private void follow(Consumer<Frame> target, Frame request) throws ProtocolViolationException {
+        long number = request.number();
+        if (followed.containsKey(number)) {
+            throw new ProtocolViolationException("two requests for events have the number " + number);
+        }
+        CompletableFuture<List<Published>> events = request.text().equals(Frame.EVENTS_OF_FIRST)
+                ? node.events(request.value())
+                : node.sessions().eventsOfAll(request.value());
+        if (!client.eventQuota().take(client)) {
+            events.cancel(false);
+            throw new OverloadedException(
+                    "too many pending event requests (server limit " + EventRequestQuota.SLOTS + ") for this client");
+        }
+        followed.put(number, events);
+        events.whenComplete((published, failure) -> target.accept(
+                published == null
+                        ? Failure.encode(number, Objects.requireNonNull(failure))
+                        : published(number, request.text().isEmpty() ? Events.withPlainMarks(published) : published)));
+    }
+
+    private static Frame published(long number, List<Published> published) {
+        return unlessTooLong(
+                new Frame(Kind.PUBLISHED, number, 0, "", Frame.encode(published)),
+                published.get(0).index());
+    }
+
+    /** Fails one event request, to free its slot for another client. Returns false if there is none. */
+    boolean evictEventRequest() {
+        return followed.values().stream()
+                .filter(events -> !events.isDone())
+                .findFirst()
+                .map(events -> events.completeExceptionally(
+                        new OverloadedException("too many pending event requests: evicted for another client")))
+                .isPresent();
+    }
+
+    /** The leader, the cluster and its members, as far as they have changed. A former member names no leader. */
+    List<Frame> news(boolean takesNews) {
+        NodeStatus status = node.status();
+        List<Frame> frames = new ArrayList<>();
+        MemberPorts members = takesNews ? directory : null;
+        NodeId leader = takesNews && members == null ? null : status.leader();
+        ClusterId cluster = status.configuration().clusterId();
+        if (!Objects.equals(leader, reportedLeader) || !cluster.equals(reportedCluster)) {
+            reportedLeader = leader;
+            reportedCluster = cluster;
+            frames.add(
+                    new Frame(Kind.LEADER, 0, 0, leader == null ? "" : leader.value(), Bytes.utf8(cluster.toString())));
+        }
+        if (members != null && !members.equals(reportedDirectory)) {
+            frames.add(members.encode());
+        }
+        reportedDirectory = members;
+        return frames;
+    }
+}

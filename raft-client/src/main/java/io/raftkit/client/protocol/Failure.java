@@ -1,0 +1,128 @@
+package io.raftkit.client.protocol;
+
+import io.raftkit.error.ConfigurationConflictException;
+import io.raftkit.error.DiskFullException;
+import io.raftkit.error.EventsDroppedException;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.NodeStoppedException;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.OverloadedException;
+import io.raftkit.error.ProposalLostException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.error.ResultTooLongException;
+import io.raftkit.error.SessionExpiredException;
+import io.raftkit.error.StateMachineException;
+import io.raftkit.error.StorageException;
+import io.raftkit.error.UnreachableException;
+import io.raftkit.model.Bytes;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The failure of a request, as a frame: the body is the failure's code, and {@code value} is the index that some
+ * failures carry.
+ */
+public enum Failure {
+    STATE_MACHINE(1, StateMachineException.class),
+    DISK_FULL(2, DiskFullException.class),
+    INVALID(3, InvalidRequestException.class),
+    STOPPED(4, NodeStoppedException.class),
+    NO_LEADER(5, NotLeaderException.class),
+    UNKNOWN(6, OutcomeUnknownException.class),
+    OVERLOADED(7, OverloadedException.class),
+    LOST(8, ProposalLostException.class),
+    READ_TIMEOUT(9, ReadTimeoutException.class),
+    RESULT_TOO_LONG(10, ResultTooLongException.class),
+    EXPIRED(11, SessionExpiredException.class),
+    DROPPED(12, EventsDroppedException.class),
+    CONFLICT(13, ConfigurationConflictException.class),
+    UNREACHABLE(14, UnreachableException.class),
+    STORAGE(15, StorageException.class);
+
+    /** How servers of all releases refuse a command of a client that may only read. */
+    public static final String READ_ONLY = "the token of this client allows it to read, not to write";
+
+    private static final int MAX_CHARACTERS = 1000;
+
+    private final byte code;
+    private final Class<? extends RaftException> type;
+
+    Failure(int code, Class<? extends RaftException> type) {
+        this.code = (byte) code;
+        this.type = type;
+    }
+
+    /** The reply to the request {@code number}. */
+    public static Frame encode(long number, Throwable thrown) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        Failure failure = STATE_MACHINE; // any other exception that the state machine threw in a query
+        for (Failure each : values()) {
+            if (each.type.isInstance(cause)) {
+                failure = each;
+            }
+        }
+        if (cause instanceof IllegalArgumentException) {
+            failure = INVALID;
+        }
+        long value = 0;
+        if (cause instanceof ResultTooLongException tooLong) {
+            value = tooLong.index();
+        } else if (cause instanceof EventsDroppedException dropped) {
+            value = dropped.keptAfter();
+        }
+        return new Frame(
+                Frame.Kind.FAILURE,
+                number,
+                value,
+                shortened(String.valueOf(cause.getMessage())),
+                Bytes.wrap(new byte[] {failure.code}));
+    }
+
+    /** The reply to a request that a host has refused or failed. No state machine was asked. */
+    public static Frame ofPlacement(long number, Throwable thrown) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        String message = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        return encode(number, cause instanceof RaftException ? cause : new InvalidRequestException(message));
+    }
+
+    /** A text that fits into a frame. */
+    public static String shortened(String message) {
+        return message.length() > MAX_CHARACTERS ? message.substring(0, MAX_CHARACTERS) : message;
+    }
+
+    /**
+     * The exception in a reply.
+     *
+     * @param asked the index in the request
+     */
+    public static RaftException decode(Frame reply, long asked) {
+        Failure failure = STATE_MACHINE; // also for codes that a later version adds
+        for (Failure each : values()) {
+            if (!reply.body().isEmpty() && reply.body().at(0) == each.code) {
+                failure = each;
+            }
+        }
+        String message = reply.text();
+        return switch (failure) {
+            case STATE_MACHINE -> new StateMachineException(message);
+            case DISK_FULL -> new DiskFullException(message);
+            case INVALID -> new InvalidRequestException(message);
+            case STOPPED -> new UnreachableException(message); // the caller may wait for it, or ask another server
+            case NO_LEADER -> new NotLeaderException(message, null);
+            case UNKNOWN -> new OutcomeUnknownException(message);
+            case OVERLOADED -> new OverloadedException(message);
+            case LOST -> new ProposalLostException(message);
+            case READ_TIMEOUT -> new ReadTimeoutException(message);
+            case RESULT_TOO_LONG -> new ResultTooLongException(message, reply.value());
+            case EXPIRED -> new SessionExpiredException(message);
+            case DROPPED -> new EventsDroppedException(asked, reply.value());
+            case CONFLICT -> new ConfigurationConflictException(message);
+            case UNREACHABLE -> new UnreachableException(message);
+            case STORAGE -> new StorageException(message);
+        };
+    }
+}

@@ -1,0 +1,14 @@
+package io.raftkit.client.protocol;
+
+/**
+ * Shares a limit of bytes among groups: a group may hold at most as much as is still free. One stuck group thus holds
+ * half, and n of them leave one part in n + 1 to the others. A group that holds nothing may always ask once.
+ */
+public final class FairShare {
+    private FairShare() {}
+
+    /** Whether a group may take {@code request} bytes, which {@code all} and {@code own} include already. */
+    public static boolean allows(long limit, long all, long own, long request) {
+        return own == request || own <= limit - all;
+    }
+}

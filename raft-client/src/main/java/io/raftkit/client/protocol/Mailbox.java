@@ -1,0 +1,56 @@
+package io.raftkit.client.protocol;
+
+import io.netty.channel.EventLoop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** Hands items from any thread to an event loop, which processes them in batches. */
+public final class Mailbox<T> {
+    private final EventLoop loop;
+    private final Consumer<List<T>> consumer;
+    private final Queue<T> items = new ConcurrentLinkedQueue<>();
+
+    /** Items that the consumer has not finished. While there are any, a delivery is scheduled. */
+    private final AtomicInteger size = new AtomicInteger();
+
+    public Mailbox(EventLoop loop, Consumer<List<T>> consumer) {
+        this.loop = loop;
+        this.consumer = consumer;
+    }
+
+    /** Adds an item. If the event loop has ended, the consumer is called on this thread. */
+    public void add(T item) {
+        items.add(item);
+        if (size.getAndIncrement() == 0) {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        try {
+            loop.execute(this::deliver);
+        } catch (RejectedExecutionException e) {
+            deliver();
+        }
+    }
+
+    private void deliver() {
+        int count = size.get();
+        List<T> batch = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            batch.add(items.remove());
+        }
+        try {
+            consumer.accept(batch);
+        } finally {
+            if (size.addAndGet(-count) > 0) {
+                schedule();
+            }
+        }
+    }
+}
