@@ -6,6 +6,7 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
@@ -324,6 +325,14 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      */
     public List<Endpoint> clientPorts() {
         return monitor.clientPorts();
+    }
+
+    /**
+     * The incarnation with which a member has last come back without its data while this node led, as reported to
+     * {@code NodeListener.memberLostData}; empty if it has not. Re-add the member with it.
+     */
+    public Optional<Incarnation> newIncarnation(NodeId member) {
+        return monitor.newIncarnation(member);
     }
 
     /** The failure that has stopped the node; empty if it has not failed. */

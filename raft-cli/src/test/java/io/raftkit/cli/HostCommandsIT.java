@@ -136,7 +136,10 @@ class HostCommandsIT {
 
         assertThat(succeeds(run("group", "create", "far", "--members", "n2"))).contains("far is created on n2");
         assertThat(fails(run("group", "create", "far", "--members", "n3"))).contains("exists with the members");
+        server(2).host().node(GroupId.of("far")).orElseThrow().close();
+        assertThat(succeeds(run("group", "start", "far", "n2"))).contains("far is started on n2");
         assertThat(add(2, "far")).isEqualTo(1);
+        assertThat(fails(run("member", "readmit", "n2", "--group", "far"))).contains("has not seen node n2");
         assertThat(succeeds(run("group", "list", "f")))
                 .containsPattern("far +n2 +n2\\R")
                 .doesNotContain("all");
@@ -236,6 +239,10 @@ class HostCommandsIT {
         succeeds(run("group", "restore", directory.resolve("b--client"), "--group", "copy", "--members", "n3,n1"));
         assertThat(add(2, "a")).isEqualTo(2);
         assertThat(add(1, "copy")).isEqualTo(3);
+
+        way = "--client";
+        succeeds(run("group", "restore", directory.resolve("b--server"), "--group", "again", "--members", "n2,n1"));
+        assertThat(add(1, "again")).isEqualTo(3);
     }
 
     @Test

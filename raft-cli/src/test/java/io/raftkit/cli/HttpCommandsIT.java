@@ -157,4 +157,17 @@ class HttpCommandsIT {
                         "a     follower  1     -          -",
                         "b     leader    1     -          -");
     }
+
+    @Test
+    void codeOfAFailureDecidesAndItsTextOnlyIfThereIsNone() {
+        answers.put("/members", new Answer(404, "there is no /members on a host of groups"));
+        assertFails(run("member", "list"), "--group");
+
+        server.createContext("/members", exchange -> {
+            exchange.getResponseHeaders().add("Raftkit-Failure", "group_needed");
+            exchange.sendResponseHeaders(404, -1);
+            exchange.close();
+        });
+        assertFails(run("member", "list"), "--group");
+    }
 }

@@ -113,7 +113,15 @@ public final class ClientPort implements AutoCloseable {
      * @throws TransportException if it cannot listen at the address, or the options do not allow it
      */
     public static ClientPort open(RaftHost host, String address, ClientPortOptions options) {
-        return NettyLibrary.setUp(() -> open(new HostTarget(host, options.hosts()), HostPort.parse(address), options));
+        return NettyLibrary.setUp(() -> {
+            HostTarget target = new HostTarget(host, options.hosts(), options.tls(), options.isPlainTextAllowed());
+            try {
+                return open(target, HostPort.parse(address), options);
+            } catch (RuntimeException | Error e) {
+                target.close();
+                throw e;
+            }
+        });
     }
 
     private static ClientPort open(PortTarget server, HostPort address, ClientPortOptions options) {

@@ -1,17 +1,27 @@
 package io.raftkit.client;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
 import io.raftkit.Administration;
+import io.raftkit.client.admin.MemberChanges;
+import io.raftkit.client.admin.Operation;
 import io.raftkit.client.call.AnyServerCall;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.RemoteBackup;
 import io.raftkit.client.call.SingleCall;
+import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.client.protocol.Requests;
 import io.raftkit.client.protocol.ServerReports;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Suffrage;
 import io.raftkit.spi.SnapshotStream;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,12 +69,62 @@ public final class RemoteAdministration implements Administration {
 
     @Override
     public CompletableFuture<Long> changeMembers(UnaryOperator<Configuration> change) {
-        CompletableFuture<Long> answer = calls.newChange(); // a dependent stage would claim that cancel withdraws it
-        var unused = Administration.super
-                .changeMembers(change)
-                .handle((index, failure) ->
-                        failure == null ? answer.complete(index) : answer.completeExceptionally(failure));
-        return answer;
+        return calls.asChange(Administration.super.changeMembers(change));
+    }
+
+    /**
+     * Adds a learner, which votes once it has caught up. Fails with {@code InvalidRequestException} if a member has its
+     * id or address, and otherwise completes like {@link #changeMembership}.
+     */
+    public CompletableFuture<Long> addMember(Endpoint member) {
+        return change(
+                Operation.ADD_MEMBER, member.toString(), rules -> rules.add(Member.joining(member, Suffrage.LEARNER)));
+    }
+
+    /** Removes a member. Fails with {@code InvalidRequestException} if it is none; see {@link #changeMembership}. */
+    public CompletableFuture<Long> removeMember(NodeId member) {
+        return change(Operation.REMOVE_MEMBER, member.value(), rules -> rules.remove(member));
+    }
+
+    /**
+     * Re-adds a member that has lost its data and runs again, as a learner. The leader must run 0.4.0 or later. Fails
+     * with {@code InvalidRequestException} if it has not seen the member without its data.
+     */
+    public CompletableFuture<Long> readmit(NodeId member) {
+        Frame request = Requests.of(Operation.READMIT_MEMBER, member.value(), 0, Bytes.EMPTY);
+        return calls.asChange(leadersStatus()
+                .thenCompose(status -> askOnce(status.id(), request, Frame::value)
+                        .exceptionallyCompose(failure -> failedFuture(
+                                Failure.isOfEarlierRelease(failure)
+                                        ? Failure.needsUpgrade("node " + status.id())
+                                        : failure))));
+    }
+
+    /** For a server before 0.4.0, the same rule runs here, and the whole configuration is sent. */
+    private CompletableFuture<Long> change(
+            Operation operation, String argument, Function<MemberChanges, CompletableFuture<Long>> rule) {
+        Frame request = Requests.of(operation, argument, 0, Bytes.EMPTY);
+        return calls.asChange(AnyServerCall.ask(calls, request, Frame::value)
+                .exceptionallyCompose(failure -> Failure.isOfEarlierRelease(failure)
+                        ? leadersStatus().thenApply(this::rulesFor).thenCompose(rule)
+                        : failedFuture(failure)));
+    }
+
+    private MemberChanges rulesFor(NodeStatus status) {
+        return new MemberChanges(this, () -> status, () -> completedFuture(0L), member -> Optional.empty());
+    }
+
+    /** Any server's status if the leader cannot be asked. */
+    private CompletableFuture<NodeStatus> leadersStatus() {
+        return status().thenCompose(any -> {
+            NodeId leader = any.leader();
+            return leader == null || any.isLeader()
+                    ? completedFuture(any)
+                    : completedFuture(leader)
+                            .thenCompose(this::report)
+                            .thenApply(ServerReport::status)
+                            .exceptionally(failure -> any);
+        });
     }
 
     @Override

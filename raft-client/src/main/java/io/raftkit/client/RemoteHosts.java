@@ -1,15 +1,20 @@
 package io.raftkit.client;
 
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.Operation;
 import io.raftkit.client.call.AddressBook;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.GroupAttachment;
 import io.raftkit.client.call.Router;
 import io.raftkit.client.call.Servers;
 import io.raftkit.client.call.SingleCall;
-import io.raftkit.client.port.HostTarget.Step;
+import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.HostReports;
+import io.raftkit.client.protocol.Requests;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
@@ -17,6 +22,9 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.spi.SnapshotStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -26,7 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /**
@@ -38,6 +47,9 @@ import java.util.stream.Collectors;
  */
 public final class RemoteHosts {
     private static final long FOREVER = Long.MAX_VALUE / 2;
+
+    /** Half of the least {@code maxPendingBytes}. */
+    private static final int PIECE_BYTES = 512 << 10;
 
     private final Calls calls;
     private final Servers servers;
@@ -61,7 +73,7 @@ public final class RemoteHosts {
             ofLoneNode.cancel(false);
             return failure == null
                     ? answer.complete(addresses.hasHosts())
-                    : answer.completeExceptionally(cause(failure));
+                    : answer.completeExceptionally(FailureCode.cause(failure));
         });
         return answer;
     }
@@ -89,52 +101,106 @@ public final class RemoteHosts {
     /**
      * Creates and starts a replica, which the application of the host must {@linkplain
      * io.raftkit.RaftHostBuilder#groups set up}. Call it for each member. Succeeds if the replica exists with these
-     * members.
+     * members, and fails if the host finds a group of this name on a host that is no member.
      *
      * @param members the first members of the group, with their addresses for other hosts
      */
     public CompletableFuture<Void> create(NodeId host, GroupId group, Collection<Endpoint> members) {
-        return place(host, Step.CREATE + " " + group, members);
+        return place(host, Operation.CREATE_GROUP, group.value(), members);
     }
 
-    /** Creates and starts a replica that joins its group at the known members, unless the host has one. */
+    /**
+     * Creates and starts a replica that joins its group at the known members, unless the host has one. Fails if all of
+     * them tell the host that they have no such group.
+     */
     public CompletableFuture<Void> join(NodeId host, GroupId group, Collection<Endpoint> known) {
-        return place(host, Step.JOIN + " " + group, known);
+        return place(host, Operation.JOIN_GROUP, group.value(), known);
+    }
+
+    /** Starts a replica that has failed or does not run. The host must run 0.4.0 or later. */
+    public CompletableFuture<Void> start(NodeId host, GroupId group) {
+        return placeNew(host, Requests.of(Operation.START_GROUP, group.value(), 0, Bytes.EMPTY));
+    }
+
+    /**
+     * Sends a backup to a host of 0.4.0 or later, which creates a group from it like {@code GroupBuilder.restore}.
+     * Blocks until the group runs. The host keeps the state in a file meanwhile.
+     *
+     * @param backup is read to its end, and not closed
+     * @param progress called with the number of bytes that the host has received
+     * @throws IOException if the backup cannot be read
+     * @throws RaftException if the host refuses or fails, or the connection is lost
+     */
+    public void restore(NodeId host, GroupId group, SnapshotStream backup, LongConsumer progress) throws IOException {
+        long sent = 0;
+        try {
+            byte[] piece;
+            do {
+                piece = backup.state().readNBytes(PIECE_BYTES);
+                await(placeNew(host, Requests.of(Operation.UPLOAD_BACKUP, group.value(), sent, Bytes.wrap(piece))));
+                sent += piece.length;
+                progress.accept(sent);
+            } while (piece.length == PIECE_BYTES);
+        } catch (IOException e) {
+            if (sent > 0) { // a restore without a description fails, and deletes the pieces
+                var unused = place(host, Requests.of(Operation.RESTORE_GROUP, group.value(), 0, Bytes.EMPTY));
+            }
+            throw e;
+        }
+        Bytes description = backup.snapshot().encode();
+        await(place(host, Requests.of(Operation.RESTORE_GROUP, group.value(), 0, description)));
+    }
+
+    private static void await(CompletableFuture<Void> step) throws IOException {
+        try {
+            step.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException failure) {
+                throw failure;
+            }
+            throw new IOException("the restore has failed: " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the restore was interrupted");
+        }
     }
 
     /** Deletes the replica of this host for good. Call it for each member to delete the group. */
     public CompletableFuture<Void> remove(NodeId host, GroupId group) {
-        return place(host, Step.REMOVE + " " + group, List.of());
+        return place(host, Operation.REMOVE_GROUP, group.value(), List.of());
     }
 
     /** Moves the replica of this host to a target, which has its address for other hosts. */
     public CompletableFuture<Void> move(NodeId host, GroupId group, Endpoint target) {
-        return place(host, Step.MOVE + " " + group, List.of(target));
+        return place(host, Operation.MOVE_GROUP, group.value(), List.of(target));
     }
 
     /** Moves all replicas of this host to the targets, which have their addresses for other hosts. */
     public CompletableFuture<Void> drain(NodeId host, Collection<Endpoint> targets) {
-        return place(host, Step.DRAIN.name(), targets);
+        return place(host, Operation.DRAIN, "", targets);
+    }
+
+    private CompletableFuture<Void> place(
+            NodeId host, Operation operation, String group, Collection<Endpoint> endpoints) {
+        String lines = endpoints.stream().map(each -> each + "\n").collect(Collectors.joining());
+        return place(host, Requests.of(operation, group, 0, Bytes.utf8(lines)));
     }
 
     @SuppressWarnings("NullAway") // null is the only value of Void
-    private CompletableFuture<Void> place(NodeId host, String step, Collection<Endpoint> endpoints) {
-        String lines = endpoints.stream().map(each -> each + "\n").collect(Collectors.joining());
-        Frame request = new Frame(Kind.PLACE, 0, 0, step, Bytes.utf8(lines));
+    private CompletableFuture<Void> place(NodeId host, Frame request) {
         boolean isKnown = servers.list().all().stream()
                 .anyMatch(each -> each.server().id().equals(host));
         CompletableFuture<?> found = isKnown ? CompletableFuture.completedFuture(host) : reports();
-        CompletableFuture<Void> answer = calls.newChange();
-        var unused = found.thenCompose(any -> new SingleCall<>(
-                                calls, request, servers.nanoTime() + FOREVER, servers.get(host), reply -> reply)
-                        .send())
-                .handle((reply, failure) ->
-                        failure == null ? answer.complete(null) : answer.completeExceptionally(cause(failure)));
-        return answer;
+        return calls.asChange(found.thenCompose(any -> new SingleCall<Void>(
+                        calls, request, servers.nanoTime() + FOREVER, servers.get(host), reply -> null)
+                .send()));
     }
 
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    /** Sends a request that hosts know since 0.4.0. */
+    private CompletableFuture<Void> placeNew(NodeId host, Frame request) {
+        return calls.asChange(place(host, request)
+                .exceptionallyCompose(failure -> failedFuture(
+                        Failure.isOfEarlierRelease(failure) ? Failure.needsUpgrade("host " + host) : failure)));
     }
 
     /** Asks each address once. A host names its peers before it answers. On the event loop. */
@@ -190,7 +256,7 @@ public final class RemoteHosts {
                 String reason =
                         reports.values().stream().map(HostReport::problem).collect(Collectors.joining("; "));
                 answer.completeExceptionally(
-                        isRefusedByAll ? new InvalidRequestException(reason) : new UnreachableException(reason));
+                        isRefusedByAll ? FailureCode.NOT_ALLOWED.failure(reason) : new UnreachableException(reason));
             }
         }
     }

@@ -1,12 +1,14 @@
 package io.raftkit.runtime;
 
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.runtime.node.EarlyParts;
+import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeSettings;
@@ -22,6 +24,7 @@ public final class NodeMonitor {
     private final NodeSettings settings;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
+    private final EventReporter reporter;
 
     /** Returns null until the node has started. */
     private final Supplier<@Nullable NodeComponent> node;
@@ -30,6 +33,7 @@ public final class NodeMonitor {
         this.settings = settings;
         this.lifecycle = parts.lifecycle();
         this.measurements = parts.measurements();
+        this.reporter = parts.reporter();
         this.node = node;
     }
 
@@ -78,6 +82,11 @@ public final class NodeMonitor {
             // On the raft loop, so that no change is missed or comes in the wrong order.
             started.loops().raft().execute(() -> measurements.reportPresent(started.status()));
         }
+    }
+
+    /** See {@code RaftNode.newIncarnation}. */
+    public Optional<Incarnation> newIncarnation(NodeId member) {
+        return reporter.newIncarnation(member);
     }
 
     /** The cause if the node has failed. */

@@ -11,6 +11,7 @@ import io.raftkit.RaftHostBuilder;
 import io.raftkit.RaftNode;
 import io.raftkit.client.ClientPort;
 import io.raftkit.client.ClientPortOptions;
+import io.raftkit.client.admin.HostOperations;
 import io.raftkit.error.StorageException;
 import io.raftkit.memory.MemorySharedLog;
 import io.raftkit.metrics.HostMetrics;
@@ -22,9 +23,7 @@ import io.raftkit.server.groups.GroupRoutes;
 import io.raftkit.server.groups.HostHealth;
 import io.raftkit.server.groups.HostRoutes;
 import io.raftkit.server.groups.HostView;
-import io.raftkit.server.groups.Restores;
 import io.raftkit.server.groups.ServedGroups;
-import io.raftkit.server.groups.Workers;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.routes.Announcements;
@@ -52,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The host of a server, with its directory, log and transport. */
 final class ServedHost implements Served {
-    private record Running(RaftHost host, HostView view, HostHealth health) {}
+    private record Running(RaftHost host, HostView view, HostHealth health, HostOperations operations) {}
 
     private final RaftServerBuilder settings;
     private final ServerPlan plan;
@@ -62,7 +61,6 @@ final class ServedHost implements Served {
     private final Transport transport;
     private final Admission admission;
     private final ServedGroups groups;
-    private final Workers workers;
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
     private final @Nullable ServerDirectory directory;
     private volatile @Nullable Running running;
@@ -84,7 +82,6 @@ final class ServedHost implements Served {
         // A host that was removed from a group may join it again with a new replica. Leaders refuse the old one.
         this.admission = settings.admission == null ? security.admission(host -> false) : settings.admission;
         this.groups = new ServedGroups(id, settings.routes);
-        this.workers = new Workers(RaftServer.daemons("raftkit-" + id + "-changes"));
         this.directory = settings.isInMemory ? null : directory(settings, id, application);
     }
 
@@ -142,7 +139,8 @@ final class ServedHost implements Served {
                 .start();
         HostView view = new HostView(host, plan.others(), System::nanoTime);
         HostHealth health = new HostHealth(view, config.electionTimeout());
-        running = new Running(host, view, health);
+        Path uploads = directory == null ? null : directory.uploads();
+        running = new Running(host, view, health, HostOperations.ofServer(host, uploads, view::changed));
         host.addListener(view);
         host.addListener(groups);
         host.addListener(new HostListener() {
@@ -214,15 +212,10 @@ final class ServedHost implements Served {
     public RequestHandler routes(ServerMetrics meters) {
         Running now = running();
         OtherServers others = new OtherServers(plan, server -> ServedNode.httpAddressOf(server, transport));
-        Restores restores = new Restores(
-                now.view(),
-                workers,
-                directory == null ? null : directory.uploads(),
-                (file, group, progress) ->
-                        Backups.restore(file, now.host(), group, (done, total) -> progress.accept(done)));
+
         NodeRoutes ofNodes = new NodeRoutes(config.electionTimeout(), settings.refusals()::worded);
         HostRoutes routes = new HostRoutes(
-                new HostRoutes.Parts(now.view(), now.health(), others, workers, restores),
+                new HostRoutes.Parts(now.view(), now.health(), others, now.operations()),
                 new GroupRoutes(now.view(), groups, others, Objects.requireNonNull(metrics), ofNodes),
                 meters,
                 settings.hostRoutes == null ? HostRoutes.NONE : settings.hostRoutes.apply(now.host()));
@@ -264,9 +257,9 @@ final class ServedHost implements Served {
 
     @Override
     public void stop() {
-        workers.close();
         Running now = running;
         if (now != null) {
+            now.operations().stop();
             now.host().close();
         } else if (ownsTransport) {
             ownsTransport = false;

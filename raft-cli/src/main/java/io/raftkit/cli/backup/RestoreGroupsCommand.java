@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Creates a group on running hosts from a backup, or all groups from a directory of 'backup --all-groups'.",
             "The first member receives the file, and the others join it. Each group begins a new cluster.",
-            "Remove a group of the same name first. Needs the HTTP ports of the members."
+            "Remove a group of the same name first."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -152,7 +152,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
                 throw new IOException("nothing was changed, because " + Deployment.names(absent) + " cannot be asked to"
                         + " restore group " + name + ": name --members among "
                         + Deployment.names(deployment.answering())
-                        + ", or list the HTTP ports of all hosts in their cluster file");
+                        + ", or name the client ports of all hosts with --client");
             }
         }
         return plans;

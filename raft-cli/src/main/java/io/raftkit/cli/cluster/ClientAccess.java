@@ -1,34 +1,26 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.client.GroupClient;
 import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteAdministration;
 import io.raftkit.client.ServerReport;
-import io.raftkit.client.ServerVersions;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ReadTimeoutException;
-import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
-import io.raftkit.model.Member;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Snapshot;
-import io.raftkit.model.Suffrage;
-import io.raftkit.server.setup.Addresses;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -99,117 +91,64 @@ final class ClientAccess implements ClusterAccess {
     }
 
     @Override
-    public JsonNode members() throws IOException {
-        return members(status());
+    public Members members() throws IOException {
+        return Members.of(status());
     }
 
     @Override
-    public Optional<JsonNode> committedMembers() throws IOException {
+    public Optional<Members> committedMembers() throws IOException {
         NodeStatus status = status();
-        boolean isCommitted = status.commitIndex() >= status.configurationIndex();
-        return isCommitted && !status.configuration().isJoint() ? Optional.of(members(status)) : Optional.empty();
-    }
-
-    private static JsonNode members(NodeStatus status) {
-        NodeId leader = status.leader();
-        ObjectNode document = Cluster.JSON.createObjectNode();
-        document.put("leader", leader == null ? null : leader.value());
-        document.put("configurationIndex", status.configurationIndex());
-        ArrayNode members = document.putArray("members");
-        for (Member member : status.configuration().members()) {
-            members.addObject()
-                    .put("id", member.id().value())
-                    .put("addr", member.address())
-                    .put("suffrage", member.suffrage().name().toLowerCase(Locale.ROOT));
-        }
-        return document;
+        return Members.of(status).ifCommitted(status.commitIndex());
     }
 
     @Override
-    public ObjectNode servers() throws IOException {
+    public Map<String, ServerView> servers() throws IOException {
         Configuration configuration = status().configuration();
-        Map<NodeId, CompletableFuture<ServerReport>> reports = new TreeMap<>();
-        Map<NodeId, CompletableFuture<Optional<ServerVersions>>> versions = new TreeMap<>();
+        Map<NodeId, CompletableFuture<ServerView>> answers = new TreeMap<>();
         for (Endpoint server : known()) {
-            reports.computeIfAbsent(server.id(), administration::report);
-            versions.computeIfAbsent(server.id(), administration::versions);
+            answers.computeIfAbsent(server.id(), this::view);
         }
-        ObjectNode views = Cluster.JSON.createObjectNode();
+        Map<String, ServerView> views = new LinkedHashMap<>();
         configuration
                 .members()
-                .forEach(member -> views.putObject(member.id().value()).put("reason", "not named by --client"));
-        reports.forEach((id, report) -> {
-            ObjectNode view = view(report);
-            Objects.requireNonNull(versions.get(id))
-                    .exceptionally(failure -> Optional.empty())
-                    .join()
-                    .ifPresent(known -> add(known, view));
-            if (view.has("role") || configuration.concerns(id)) { // otherwise a former member
-                views.set(id.value(), view);
+                .forEach(member -> views.put(member.id().value(), ServerView.silent("not named by --client")));
+        answers.forEach((id, answer) -> {
+            ServerView view = answer.join();
+            if (view.isRunning() || configuration.concerns(id)) { // otherwise a former member
+                views.put(id.value(), view);
             }
         });
         return views;
     }
 
-    private static void add(ServerVersions versions, ObjectNode view) {
-        view.put("version", versions.raftKit());
-        view.put("supportedFeatureLevel", versions.supported().features());
-        view.put("supportedApplicationVersion", versions.supported().application());
-    }
-
-    private static ObjectNode view(CompletableFuture<ServerReport> answer) {
-        ObjectNode view = Cluster.JSON.createObjectNode();
-        ServerReport report;
-        try {
-            report = get(answer);
-        } catch (IOException e) {
-            return view.put("reason", "no answer: " + e.getMessage());
-        }
-        NodeStatus status = report.status();
-        NodeId leader = status.leader();
-        view.put("role", status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-        view.put("term", status.term());
-        view.put("leader", leader == null ? null : leader.value());
-        view.put("last", status.lastIndex());
-        view.put("committed", status.commitIndex());
-        view.put("applied", status.lastApplied());
-        view.put("reason", report.health().reason());
-        view.put("cause", report.health().cause().name().toLowerCase(Locale.ROOT));
-        ArrayNode connected = view.putArray("connected");
-        report.connected().forEach(id -> connected.add(id.value()));
-        ClusterId cluster = status.configuration().clusterId();
-        view.put("clusterId", cluster.equals(ClusterId.NONE) ? null : cluster.toString());
-        view.put("featureLevel", status.configuration().levels().features());
-        view.put("applicationVersion", status.configuration().levels().application());
-        return view;
+    private CompletableFuture<ServerView> view(NodeId id) {
+        return administration
+                .report(id)
+                .thenCombine(
+                        administration.versions(id).exceptionally(failure -> Optional.empty()),
+                        (report, versions) -> ServerView.of(report, versions.orElse(null)))
+                .exceptionally(failure -> ServerView.silent(
+                        "no answer: " + FailureCode.cause(failure).getMessage()));
     }
 
     @Override
     public boolean add(Endpoint member) throws IOException {
-        NodeStatus status = status();
-        if (status.configuration().concerns(member.id())) {
-            throw new IOException("node " + member.id() + " is already a member");
-        }
-        for (Endpoint other : status.configuration().endpoints()) {
-            if (Addresses.areSame(other.address(), member.address())) {
-                throw new IOException("node " + other + " is already a member");
-            }
-        }
-        return change(status, status.configuration().with(Member.joining(member, Suffrage.LEARNER)));
+        return isComplete(administration.addMember(member));
     }
 
     @Override
     public boolean remove(NodeId id) throws IOException {
-        NodeStatus status = status();
-        if (!status.configuration().concerns(id)) {
-            throw new IOException("node " + id + " is not a member");
-        }
-        return change(status, status.configuration().without(id));
+        return isComplete(administration.removeMember(id));
     }
 
-    private boolean change(NodeStatus now, Configuration target) throws IOException {
+    @Override
+    public boolean readmit(NodeId id) throws IOException {
+        return isComplete(administration.readmit(id));
+    }
+
+    private static boolean isComplete(CompletableFuture<Long> change) throws IOException {
         try {
-            get(administration.changeMembership(target, now.configurationIndex()));
+            get(change);
             return true;
         } catch (IOException e) {
             if (e.getCause() instanceof OutcomeUnknownException) {

@@ -1,21 +1,29 @@
 package io.raftkit.cli.cluster;
 
 import static io.raftkit.cli.cluster.ClientAccess.get;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.raftkit.client.HostReport;
 import io.raftkit.client.RaftClient;
+import io.raftkit.client.RemoteHosts;
+import io.raftkit.client.admin.HostOperations;
+import io.raftkit.client.admin.WholeGroups;
+import io.raftkit.error.RaftException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
@@ -92,27 +100,42 @@ final class ClientHosts implements HostsAccess {
         for (NodeId id : ids) {
             running(id); // before anything is created
         }
-        Deployment.Group present = new Deployment(known()).find(group).orElse(null);
-        if (present != null) {
-            boolean hasBegun = !present.members().isEmpty();
-            if (hasBegun ? !present.members().equals(ids) : !ids.containsAll(present.hosts())) {
-                throw new IOException("group " + group + " exists with the members "
-                        + Deployment.names(hasBegun ? present.members() : present.hosts()));
-            }
-        }
-        onEach(ids, id -> client.hosts().create(id, group, members), "group " + group + " was not created on ");
+        Deployment deployment = new Deployment(known());
+        NodeId home =
+                deployment.find(group).map(Deployment.Group::hosts).orElse(ids).get(0);
+        get(completedFuture(new WholeGroups(home, new Reported(deployment, client.hosts())))
+                .thenCompose(groups -> groups.create(group, members)));
     }
 
-    /** Asks the hosts in turn, and stops at the first failure. */
-    private static void onEach(List<NodeId> hosts, Function<NodeId, CompletableFuture<Void>> request, String failure)
-            throws IOException {
-        for (int i = 0; i < hosts.size(); i++) {
-            try {
-                get(request.apply(hosts.get(i)));
-            } catch (IOException e) {
-                String done = i == 0 ? "" : "; it is done on " + Deployment.names(hosts.subList(0, i));
-                throw new IOException(failure + hosts.get(i) + ": " + e.getMessage() + done, e);
-            }
+    /** The hosts that have answered this command. */
+    private record Reported(Deployment deployment, RemoteHosts hosts) implements WholeGroups.Hosts {
+        @Override
+        public Set<NodeId> known() {
+            return Set.copyOf(deployment.answering());
+        }
+
+        @Override
+        public boolean isReachable(NodeId host) {
+            return known().contains(host);
+        }
+
+        @Override
+        public CompletableFuture<List<NodeId>> members(NodeId host, GroupId group) {
+            return deployment
+                    .find(group)
+                    .map(found -> found.replicas().get(host))
+                    .map(replica -> completedFuture(replica.members()))
+                    .orElseGet(() -> failedFuture(HostOperations.noGroup(host, group)));
+        }
+
+        @Override
+        public CompletableFuture<?> create(NodeId host, GroupId group, List<Endpoint> members) {
+            return hosts.create(host, group, members);
+        }
+
+        @Override
+        public CompletableFuture<?> remove(NodeId host, GroupId group) {
+            return hosts.remove(host, group);
         }
     }
 
@@ -123,9 +146,15 @@ final class ClientHosts implements HostsAccess {
     }
 
     @Override
+    public void start(GroupId group, NodeId host) throws IOException {
+        get(client.hosts().start(running(host).id(), group));
+    }
+
+    @Override
     public void remove(Deployment.Group group) throws IOException {
-        GroupId name = group.name();
-        onEach(group.hosts(), id -> client.hosts().remove(id, name), "group " + name + " was not removed on ");
+        WholeGroups groups =
+                new WholeGroups(group.hosts().get(0), new Reported(new Deployment(known()), client.hosts()));
+        get(groups.remove(group.name(), group.hosts()));
     }
 
     @Override
@@ -169,8 +198,15 @@ final class ClientHosts implements HostsAccess {
 
     @Override
     public void restore(Path file, GroupId group, NodeId host, LongConsumer progress) throws IOException {
-        throw new IOException("this command needs a server with HTTP: use --server in place of --client. A program"
-                + " without one restores a group by GroupBuilder.restore");
+        try (SnapshotStream backup = new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file))) {
+            double perByteOfState =
+                    (double) Files.size(file) / Math.max(1, backup.snapshot().sizeBytes());
+            client.hosts()
+                    .restore(
+                            running(host).id(), group, backup, sent -> progress.accept((long) (sent * perByteOfState)));
+        } catch (RaftException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     @Override

@@ -1,34 +1,33 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A running cluster. Each method throws an {@link IOException} with the reason if the request fails. */
 public interface ClusterAccess extends AutoCloseable {
     /** The members, the leader and the index of the configuration. */
-    JsonNode members() throws IOException;
+    Members members() throws IOException;
 
     /** The result of {@link #members} if that configuration is known to be committed, and not joint. */
-    Optional<JsonNode> committedMembers() throws IOException;
+    Optional<Members> committedMembers() throws IOException;
 
-    /**
-     * The role, log, connections and problem ({@code reason}) of each server, by id. A server that cannot be asked, but
-     * is connected to one that can, has the id of that one as {@code seenBy}.
-     */
-    ObjectNode servers() throws IOException;
+    /** Each server by id, in the order of the members. */
+    Map<String, ServerView> servers() throws IOException;
 
     /** Adds a learner, which votes once it has caught up. Returns false if the change has not completed yet. */
     boolean add(Endpoint member) throws IOException;
 
     /** Removes a member. Returns false if the change has not completed yet. */
     boolean remove(NodeId id) throws IOException;
+
+    /** Re-adds a member that has lost its data. Returns false if the change has not completed yet. */
+    boolean readmit(NodeId id) throws IOException;
 
     /** Transfers leadership to member {@code id}; null selects the most suitable one. */
     void transferLeadership(@Nullable NodeId id) throws IOException;

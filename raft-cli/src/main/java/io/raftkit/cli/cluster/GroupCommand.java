@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "group",
         description = {
-            "Lists, creates, moves, repairs, removes and restores the groups of running hosts.",
+            "Lists, creates, starts, moves, repairs, removes and restores the groups of running hosts.",
             "Each change can be repeated. Other commands take the name of a group with --group."
         },
         footerHeading = "%nExamples:%n",
@@ -167,6 +167,22 @@ public final class GroupCommand {
         for (Map.Entry<GroupId, NodeId> each : voting.entrySet()) {
             Joining.await(hosts, each.getKey(), each.getValue(), List.of(host), on::progress);
         }
+    }
+
+    @Command(
+            name = "start",
+            description = "Starts a replica that has failed or does not run, without a restart of its host.",
+            footer = {"", "Example: raftkit group start orders-7 n2"})
+    int start(
+            @Mixin ServerOptions on,
+            @Parameters(paramLabel = "NAME", description = NAME) GroupId name,
+            @Parameters(paramLabel = "HOST", description = "The id of the host.") NodeId host)
+            throws IOException {
+        try (HostsAccess hosts = on.hosts()) {
+            hosts.start(name, host);
+        }
+        on.done("group " + name + " is started on " + host);
+        return 0;
     }
 
     @Command(

@@ -34,6 +34,9 @@ public interface HostsAccess extends AutoCloseable {
     /** Creates a replica on a host, which asks the known members to add it. */
     void join(GroupId group, NodeId host, List<NodeId> known) throws IOException;
 
+    /** Starts a replica that has failed, or does not run. */
+    void start(GroupId group, NodeId host) throws IOException;
+
     /** Removes a group from all its members. */
     void remove(Deployment.Group group) throws IOException;
 

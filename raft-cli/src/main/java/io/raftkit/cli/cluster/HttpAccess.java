@@ -2,6 +2,7 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.backup.BackupReceiver;
 import io.raftkit.client.backup.BackupSender;
 import io.raftkit.model.Bytes;
@@ -26,7 +27,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -90,11 +93,13 @@ final class HttpAccess implements ClusterAccess {
         private static final long serialVersionUID = 1;
 
         private final int status;
+        private final @Nullable FailureCode code;
         private final String reason;
 
-        Refusal(String server, int status, String reason) {
+        Refusal(String server, int status, @Nullable FailureCode code, String reason) {
             super(server + " refused the request: " + reason.strip());
             this.status = status;
+            this.code = code;
             this.reason = reason.strip();
         }
     }
@@ -125,7 +130,10 @@ final class HttpAccess implements ClusterAccess {
                             .build(),
                     BodyHandlers.ofString());
             if (response.statusCode() >= HttpURLConnection.HTTP_MULT_CHOICE) {
-                throw refusal(response.statusCode(), response.body());
+                throw refusal(
+                        response.statusCode(),
+                        response.headers().firstValue(FailureCode.HEADER).orElse(null),
+                        response.body());
             }
             return response;
         } catch (ConnectException e) {
@@ -158,16 +166,24 @@ final class HttpAccess implements ClusterAccess {
                 cause);
     }
 
-    private Refusal refusal(int status, String reason) {
+    private Refusal refusal(int status, @Nullable String label, String reason) {
+        FailureCode code = label == null
+                ? codeOfEarlierRelease(reason)
+                : FailureCode.parse(label).orElse(null);
         boolean lacksToken = status == HttpURLConnection.HTTP_UNAUTHORIZED && token.isEmpty();
-        if (isOfHost(reason)) {
-            return new Refusal(server, status, "it is a host of groups: name one with --group");
+        if (code == FailureCode.GROUP_NEEDED) {
+            return new Refusal(server, status, code, "it is a host of groups: name one with --group");
         }
-        return new Refusal(server, status, lacksToken ? "it needs a token: name its file with --token-file" : reason);
+        return new Refusal(
+                server, status, code, lacksToken ? "it needs a token: name its file with --token-file" : reason);
     }
 
-    private static boolean isOfHost(String reason) {
-        return reason.contains("on a host of groups");
+    /** Servers before 0.4.0 send no codes. */
+    private static @Nullable FailureCode codeOfEarlierRelease(String reason) {
+        if (reason.contains("on a host of groups")) {
+            return FailureCode.GROUP_NEEDED;
+        }
+        return reason.contains("does not know the HTTP address") ? FailureCode.NO_ADDRESS : null;
     }
 
     private IOException noHttp(IOException cause) {
@@ -182,55 +198,51 @@ final class HttpAccess implements ClusterAccess {
     }
 
     @Override
-    public JsonNode members() throws IOException {
-        return get("/members");
+    public Members members() throws IOException {
+        return Members.parse(get("/members"));
     }
 
     /** The commit index is read first: an entry that is not committed yet may be replaced meanwhile. */
     @Override
-    public Optional<JsonNode> committedMembers() throws IOException {
+    public Optional<Members> committedMembers() throws IOException {
         long committed = get("/status").path("commitIndex").asLong();
-        return Optional.of(members())
-                .filter(now -> now.path("configurationIndex").asLong() <= committed && !now.has("replacing"));
+        return members().ifCommitted(committed);
     }
 
     @Override
-    public ObjectNode servers() throws IOException {
+    public Map<String, ServerView> servers() throws IOException {
         String self = get("/status").path("id").asText();
-        JsonNode own = view(self);
-        ObjectNode servers = Cluster.JSON.createObjectNode();
+        ServerView own = view(self);
+        Map<String, ServerView> servers = new LinkedHashMap<>();
         for (JsonNode id : get("/ui/nodes").path("nodes")) {
-            servers.set(id.asText(), id.asText().equals(self) ? own : other(id.asText(), self, own));
+            servers.put(id.asText(), id.asText().equals(self) ? own : other(id.asText(), self, own));
         }
-        return servers.has(self) ? servers : servers.set(self, own); // it may have been removed
+        servers.putIfAbsent(self, own); // it may have been removed
+        return servers;
     }
 
-    private JsonNode view(String id) throws IOException {
+    private ServerView view(String id) throws IOException {
         if (get("/ui/nodes/" + URLEncoder.encode(id, StandardCharsets.UTF_8)) instanceof ObjectNode view) {
-            return view.remove(List.of("matches", "stages")); // only the live page needs these
+            return ServerView.parse(view);
         }
         throw new IOException(server + " is not a RaftKit server");
     }
 
-    /** Servers on other hosts cannot be asked if their HTTP is on loopback, which is the default. */
-    private JsonNode other(String id, String self, JsonNode own) {
-        ObjectNode view = Cluster.JSON.createObjectNode();
+    /** Servers on other machines cannot be asked if their HTTP is on loopback, which is the default. */
+    private ServerView other(String id, String self, ServerView own) {
         try {
             return view(id);
         } catch (Refusal e) {
-            if (!e.reason.contains("does not know the HTTP address")) {
-                return view.put("reason", "no answer: " + e.reason);
+            if (e.code != FailureCode.NO_ADDRESS) {
+                return ServerView.silent("no answer: " + e.reason);
             }
         } catch (IOException e) {
-            return view.put("reason", "no answer: " + ErrorText.of(e));
+            return ServerView.silent("no answer: " + ErrorText.of(e));
         }
-        for (JsonNode connected : own.path("connected")) {
-            if (connected.asText().equals(id)) {
-                view.put("seenBy", self).put("reason", "").putArray("connected").add(self);
-                return own.path("leader").asText("").equals(id) ? view.put("role", "leader") : view;
-            }
-        }
-        return view.put("reason", "no answer: it is not connected to " + self);
+        boolean isLeader = own.details() != null && id.equals(own.details().leader());
+        return own.connected().contains(id)
+                ? new ServerView(isLeader ? "leader" : null, "", List.of(self), self, null)
+                : ServerView.silent("no answer: it is not connected to " + self);
     }
 
     @Override
@@ -243,6 +255,11 @@ final class HttpAccess implements ClusterAccess {
     @Override
     public boolean remove(NodeId id) throws IOException {
         return isComplete(exchange("DELETE", "/members/" + id, ""));
+    }
+
+    @Override
+    public boolean readmit(NodeId id) throws IOException {
+        return isComplete(exchange("POST", "/members/" + id + "/readmit", ""));
     }
 
     private static boolean isComplete(HttpResponse<String> response) {
@@ -279,11 +296,14 @@ final class HttpAccess implements ClusterAccess {
             }
             InputStream error = Objects.requireNonNullElse(connection.getErrorStream(), InputStream.nullInputStream());
             String reason = new String(error.readNBytes(MAX_REASON_BYTES), StandardCharsets.UTF_8);
+            Refusal refusal = refusal(status, connection.getHeaderField(FailureCode.HEADER), reason);
             connection.disconnect();
-            if (status == HttpURLConnection.HTTP_NOT_FOUND && prefix.isEmpty() && !isOfHost(reason)) {
+            if (status == HttpURLConnection.HTTP_NOT_FOUND
+                    && prefix.isEmpty()
+                    && refusal.code != FailureCode.GROUP_NEEDED) {
                 return Optional.empty();
             }
-            throw refusal(status, reason);
+            throw refusal;
         } catch (ConnectException e) {
             throw noServer(e);
         }
@@ -324,8 +344,9 @@ final class HttpAccess implements ClusterAccess {
 
     @Override
     public String takeSnapshot() throws IOException {
-        String answer = send("POST", "/snapshot", "").strip();
-        if (!answer.startsWith("up to entry")) { // earlier releases say so with status 200
+        HttpResponse<String> response = exchange("POST", "/snapshot", "");
+        String answer = response.body().strip();
+        if (!isComplete(response) || answer.startsWith("it is being written")) { // earlier releases say so with 200
             throw new IOException("the snapshot is not complete: " + answer);
         }
         return answer;

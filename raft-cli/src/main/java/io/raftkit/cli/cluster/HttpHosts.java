@@ -3,6 +3,7 @@ package io.raftkit.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkit.client.HostReport;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
 import io.raftkit.server.setup.ErrorText;
@@ -265,6 +266,11 @@ final class HttpHosts implements HostsAccess {
     }
 
     @Override
+    public void start(GroupId group, NodeId host) throws IOException {
+        server(host).of(group).send("POST", "/start", "");
+    }
+
+    @Override
     public void remove(Deployment.Group group) throws IOException {
         List<NodeId> members =
                 group.hosts().stream().filter(group.members()::contains).toList();
@@ -303,7 +309,9 @@ final class HttpHosts implements HostsAccess {
     }
 
     private boolean hasMoved(GroupId group, NodeId from, String to) throws IOException {
-        List<String> members = find(group).members().path("members").findValuesAsText("id");
+        List<String> members = find(group).members().members().stream()
+                .map(member -> member.id().value())
+                .toList();
         return !members.contains(from.value()) && members.contains(to.split("=", 2)[0]);
     }
 
@@ -342,13 +350,10 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public List<NodeId> voters(GroupId group, NodeId host) throws IOException {
-        List<NodeId> voters = new ArrayList<>();
-        for (JsonNode member : server(host).of(group).members().path("members")) {
-            if (member.path("suffrage").asText().equals("voter")) {
-                voters.add(id(member.path("id")));
-            }
-        }
-        return voters;
+        return server(host).of(group).members().members().stream()
+                .filter(Member::isVoter)
+                .map(Member::id)
+                .toList();
     }
 
     @Override

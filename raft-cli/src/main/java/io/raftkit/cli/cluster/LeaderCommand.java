@@ -3,6 +3,7 @@ package io.raftkit.cli.cluster;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,7 +60,7 @@ public final class LeaderCommand {
             throws IOException, InterruptedException {
         long begun = System.nanoTime();
         while (true) {
-            String leader = cluster.members().path("leader").asText("");
+            String leader = Objects.toString(cluster.members().leader(), "");
             if (!leader.isEmpty() && isAwaited.test(leader)) {
                 return leader;
             }

@@ -1,9 +1,10 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.server.setup.Addresses;
+import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -40,20 +40,20 @@ public final class MemberCommand {
             description = "Lists the members.",
             footer = {"", "Example: raftkit member list"})
     int list(@Mixin Cluster of) throws IOException {
-        JsonNode document;
+        Members members;
         try (ClusterAccess cluster = of.connect()) {
-            document = cluster.members();
+            members = cluster.members();
         }
         Table table = new Table("NODE", "ADDRESS", "SUFFRAGE", "LEADER");
-        for (JsonNode member : document.path("members")) {
-            boolean isLeader = member.path("id").equals(document.path("leader"));
+        for (Member member : members.members()) {
             table.add(
-                    member.path("id").asText(),
-                    member.path("addr").asText(),
-                    member.path("suffrage").asText(),
-                    isLeader ? "leader" : "");
+                    member.id(),
+                    member.address(),
+                    Members.suffrage(member),
+                    member.id().equals(members.leader()) ? "leader" : "");
         }
-        of.print(document, table);
+        // Scripts expect an id such as 4 as a number from HTTP, and as a text from client ports.
+        of.print(members.json(of.clientPorts().isEmpty() ? ClusterNode::json : NodeId::value), table);
         return 0;
     }
 
@@ -89,6 +89,23 @@ public final class MemberCommand {
     }
 
     @Command(
+            name = "readmit",
+            description = "Re-adds a member that has lost its data and runs again. It votes once it has caught up.",
+            footer = {"", "Example: raftkit member readmit 3"})
+    int readmit(@Mixin Cluster to, @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+            throws IOException {
+        NodeId member = parsed(NodeId::of, id);
+        try (ClusterAccess cluster = to.connect()) {
+            if (!cluster.readmit(member)) {
+                throw new IOException("it is unknown whether node " + id + " is re-added: the change is not committed"
+                        + " yet, and may continue. See 'raftkit status'");
+            }
+        }
+        to.done("node " + id + " is re-added");
+        return 0;
+    }
+
+    @Command(
             name = "replace",
             description = {
                 "Adds a member, waits until it votes, and then removes another one.",
@@ -116,17 +133,15 @@ public final class MemberCommand {
             throw new IOException("node " + old + " cannot replace itself. To move it, restart it with its new"
                     + " address; to replace it, choose a new id. Nothing was changed");
         }
-        if (find(cluster.members(), old).isEmpty()) {
+        if (cluster.members().find(old).isEmpty()) {
             throw new IOException("node " + old + " is not a member. Nothing was changed");
         }
         try {
             add(cluster, member, LIMIT);
         } catch (IOException e) {
-            String present = find(cluster.members(), member.id())
-                    .orElseThrow(() -> e)
-                    .path("addr")
-                    .asText();
-            if (!Addresses.areSame(present, member.address())) { // otherwise, it has joined by itself
+            String present =
+                    cluster.members().find(member.id()).orElseThrow(() -> e).address();
+            if (!MemberChanges.isSameAddress(present, member.address())) { // otherwise, it has joined by itself
                 throw new IOException(
                         "node " + member.id() + " is already a member, at " + present + ". Nothing was changed", e);
             }
@@ -140,10 +155,9 @@ public final class MemberCommand {
     private static void awaitVote(ClusterAccess cluster, NodeId id) throws IOException, InterruptedException {
         boolean wasMember = false; // the server may lag behind the leader
         while (true) {
-            Optional<JsonNode> members = cluster.committedMembers();
-            String suffrage = members.flatMap(now -> find(now, id))
-                    .map(member -> member.path("suffrage").asText())
-                    .orElse("");
+            Optional<Members> members = cluster.committedMembers();
+            String suffrage =
+                    members.flatMap(now -> now.find(id)).map(Members::suffrage).orElse("");
             if (suffrage.equals("voter")) {
                 return;
             }
@@ -158,22 +172,21 @@ public final class MemberCommand {
 
     private static void add(ClusterAccess cluster, Endpoint member, Duration limit)
             throws IOException, InterruptedException {
-        if (!cluster.add(member)
-                && !await(cluster, now -> find(now, member.id()).isPresent(), limit)) {
+        if (!cluster.add(member) && !await(cluster, now -> now.find(member.id()).isPresent(), limit)) {
             throw new IOException("it is unknown whether node " + member.id() + " is added: the change is not"
                     + " committed yet, and may continue. See 'raftkit status'");
         }
     }
 
     static void remove(ClusterAccess cluster, NodeId id, Duration limit) throws IOException, InterruptedException {
-        if (!cluster.remove(id) && !await(cluster, now -> find(now, id).isEmpty(), limit)) {
+        if (!cluster.remove(id) && !await(cluster, now -> now.find(id).isEmpty(), limit)) {
             throw new IOException("do not stop node " + id + " yet: its removal is not committed, and may continue."
                     + " See 'raftkit status'");
         }
     }
 
     /** Whether the committed members fulfil a condition within the limit. */
-    private static boolean await(ClusterAccess cluster, Predicate<JsonNode> condition, Duration limit)
+    private static boolean await(ClusterAccess cluster, Predicate<Members> condition, Duration limit)
             throws IOException, InterruptedException {
         long begun = System.nanoTime();
         while (cluster.committedMembers().filter(condition).isEmpty()) {
@@ -183,12 +196,6 @@ public final class MemberCommand {
             Thread.sleep(POLL_MILLIS);
         }
         return true;
-    }
-
-    private static Optional<JsonNode> find(JsonNode members, NodeId id) {
-        return StreamSupport.stream(members.path("members").spliterator(), false)
-                .filter(member -> member.path("id").asText().equals(id.value()))
-                .findFirst();
     }
 
     private static Endpoint endpoint(String id, String address) throws IOException {

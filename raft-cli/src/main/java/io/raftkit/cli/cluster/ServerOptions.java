@@ -66,7 +66,7 @@ public class ServerOptions {
 
         @Option(
                 names = "--plain-text",
-                description = "Talk to other hosts without TLS. Only for networks whose hosts are all trusted.")
+                description = "Talk to other machines without TLS. Only if all machines of the network are trusted.")
         private boolean isPlainText;
     }
 

@@ -1,14 +1,12 @@
 package io.raftkit.cli.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -79,37 +77,35 @@ public final class StatusCommand implements Callable<Integer> {
         return isHealthy ? 0 : 1;
     }
 
-    private boolean show(ObjectNode nodes) {
+    private boolean show(Map<String, ServerView> nodes) {
         Table table = new Table("NODE", "ROLE", "TERM", "COMMITTED", "APPLIED", "CONNECTED TO", "PROBLEM");
-        nodes.properties().forEach(node -> {
-            JsonNode view = node.getValue();
+        ObjectNode document = Cluster.JSON.createObjectNode();
+        nodes.forEach((id, view) -> {
+            document.set(id, view.json());
             table.add(
-                    node.getKey(),
-                    view.path("role").asText("-"),
-                    view.path("term").asText("-"),
-                    view.path("committed").asText("-"),
-                    view.path("applied").asText("-"),
-                    StreamSupport.stream(view.path("connected").spliterator(), false)
-                            .map(JsonNode::asText)
-                            .collect(Collectors.joining(", ")),
-                    view.path("reason").asText());
+                    id,
+                    Objects.toString(view.role(), "-"),
+                    Objects.toString(view.log().term(), "-"),
+                    Objects.toString(view.log().committed(), "-"),
+                    Objects.toString(view.log().applied(), "-"),
+                    String.join(", ", view.connected()),
+                    view.reason());
         });
-        table.annotate(VersionSummary.ofNodes(nodes));
-        cluster.print(nodes, table);
-        if (nodes.findValue("seenBy") != null && !cluster.isJson()) {
+        table.annotate(VersionSummary.ofNodes(document));
+        cluster.print(document, table);
+        if (nodes.values().stream().anyMatch(view -> view.seenBy() != null) && !cluster.isJson()) {
             cluster.out()
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
-            cluster.out().println("To see their problems, run this on their hosts, or use --client.");
+            cluster.out().println("To see their problems, run this on their machines, or use --client.");
         }
-        return nodes.findValuesAsText("role").contains("leader") && isAcceptable(nodes);
+        return nodes.values().stream().anyMatch(view -> "leader".equals(view.role())) && isAcceptable(nodes);
     }
 
-    private boolean isAcceptable(ObjectNode nodes) {
-        if (nodes.findValuesAsText("reason").stream().allMatch(String::isEmpty)) {
+    private boolean isAcceptable(Map<String, ServerView> nodes) {
+        if (nodes.values().stream().map(ServerView::reason).allMatch(String::isEmpty)) {
             return true;
         }
-        boolean allAnswer = nodes.properties().stream()
-                .allMatch(node -> node.getValue().has("role") || node.getValue().has("seenBy"));
+        boolean allAnswer = nodes.values().stream().allMatch(ServerView::isRunning);
         if (allAnswer && !ignoresProblems && !isWatching) {
             PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
             errors.println("error: a member has a problem; with --ignore-problems, the exit code is 0 all the same");

@@ -19,7 +19,7 @@ class LeaderCommandTest {
                 ClusterAccess.class.getClassLoader(),
                 new Class<?>[] {ClusterAccess.class},
                 (proxy, method, arguments) -> method.getName().equals("members")
-                        ? Cluster.JSON.readTree("{\"leader\": " + next.next() + "}")
+                        ? Members.parse(Cluster.JSON.readTree("{\"leader\": " + next.next() + "}"))
                         : null);
     }
 

@@ -3,10 +3,10 @@ package io.raftkit.cli.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Suffrage;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -42,17 +43,15 @@ class MemberCommandTest {
                 });
     }
 
-    private static JsonNode members(String text) {
-        ObjectNode document = Cluster.JSON.createObjectNode();
+    private static Members members(String text) {
+        List<Member> members = new ArrayList<>();
         for (String member : text.split(" ", -1)) {
             String[] parts = member.split(":", -1);
-            document.withArray("members")
-                    .addObject()
-                    .put("id", parts[0])
-                    .put("addr", "127.0.0.1:700" + parts[0].substring(1))
-                    .put("suffrage", parts[1]);
+            members.add(Member.joining(
+                    Endpoint.parse(parts[0] + "=127.0.0.1:700" + parts[0].substring(1)),
+                    Suffrage.valueOf(parts[1].toUpperCase(Locale.ROOT))));
         }
-        return document;
+        return new Members(null, 1, members, List.of());
     }
 
     private static void replace(ClusterAccess cluster, String old, String member) throws Exception {

@@ -1,6 +1,7 @@
 package io.raftkit.client.call;
 
 import io.raftkit.Consistency;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.protocol.FairShare;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
@@ -73,6 +74,14 @@ public final class Calls {
                 return false;
             }
         };
+    }
+
+    /** The result of several steps as {@link #newChange}. A dependent stage would claim that cancel withdraws it. */
+    public <T> CompletableFuture<T> asChange(CompletableFuture<T> steps) {
+        CompletableFuture<T> answer = newChange();
+        var unused = steps.handle((result, failure) ->
+                failure == null ? answer.complete(result) : answer.completeExceptionally(FailureCode.cause(failure)));
+        return answer;
     }
 
     /** The deadline of a request that begins now. */

@@ -1,9 +1,9 @@
 package io.raftkit.client.call;
 
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
-import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
@@ -60,8 +60,9 @@ final class ClientLink implements SessionLink {
 
             @Override
             void failed(RaftException failure) {
-                isReadOnly =
-                        failure instanceof InvalidRequestException && Failure.READ_ONLY.equals(failure.getMessage());
+                isReadOnly = FailureCode.given(failure)
+                        .map(code -> code == FailureCode.NOT_ALLOWED)
+                        .orElseGet(() -> Failure.READ_ONLY.equals(failure.getMessage()));
                 super.failed(failure);
             }
         };

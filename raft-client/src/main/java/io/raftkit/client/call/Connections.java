@@ -140,7 +140,7 @@ public final class Connections {
     }
 
     /** Runs a task on the event loop, unless the client is closed first. */
-    void schedule(Duration delay, Runnable task) {
+    public void schedule(Duration delay, Runnable task) {
         schedule(loop, delay, task);
     }
 

@@ -2,6 +2,7 @@ package io.raftkit.client.call;
 
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.protocol.ClientHandshake;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.client.protocol.ClientHandshake.Welcome;
@@ -236,7 +237,7 @@ public final class GroupAttachment {
             return servers.stopped();
         }
         String reason = problem().orElse(server + ": " + lastFailure);
-        return needs(Remedy.RIGHT_TOKEN) ? new InvalidRequestException(reason) : new UnreachableException(reason);
+        return needs(Remedy.RIGHT_TOKEN) ? FailureCode.NOT_ALLOWED.failure(reason) : new UnreachableException(reason);
     }
 
     /**

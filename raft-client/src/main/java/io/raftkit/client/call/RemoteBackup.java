@@ -1,5 +1,6 @@
 package io.raftkit.client.call;
 
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.backup.BackupReceiver;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
@@ -97,6 +98,9 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
         }
         String reason = String.join("; ", reasons);
         RaftException failure = isRefusedByAll ? new InvalidRequestException(reason) : new UnreachableException(reason);
+        if (isRefusedByAll && last != null && last.getCause() != null) {
+            FailureCode.given(last.getCause()).ifPresent(code -> code.mark(failure));
+        }
         if (last != null) {
             failure.addSuppressed(last);
         }
@@ -112,7 +116,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
                     .get();
             if (isFirst && piece.isEmpty()) {
                 String reason = server + " runs an earlier release of RaftKit, which sends no backups: upgrade it";
-                throw new IOException(reason, new InvalidRequestException(reason));
+                throw new IOException(reason, FailureCode.UNSUPPORTED.failure(reason));
             }
             isServed = true;
             return piece;

@@ -1,7 +1,7 @@
 package io.raftkit.client.call;
 
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
-import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.ClusterId;
@@ -24,7 +24,8 @@ final class Search {
      */
     record Verdict(String reason, boolean isCertain, boolean isUnknownGroup) {
         RaftException failure() {
-            return isCertain ? new InvalidRequestException(reason) : new UnreachableException(reason);
+            FailureCode code = isUnknownGroup ? FailureCode.NO_GROUP : FailureCode.NOT_ALLOWED;
+            return isCertain ? code.failure(reason) : new UnreachableException(reason);
         }
     }
 

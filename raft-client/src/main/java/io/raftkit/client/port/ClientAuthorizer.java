@@ -1,6 +1,7 @@
 package io.raftkit.client.port;
 
 import io.raftkit.client.AcceptedTokens;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.ClientHandshake.Hello;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
@@ -86,13 +87,13 @@ public final class ClientAuthorizer {
     /** The one check of every request: throws {@link InvalidRequestException} unless the right allows it. */
     void authorize(Right right, Frame request) {
         if (request.kind() == Kind.COMMAND && right.compareTo(Right.WRITE) < 0) {
-            throw new InvalidRequestException(Failure.READ_ONLY);
+            throw FailureCode.NOT_ALLOWED.failure(Failure.READ_ONLY);
         }
         if (right != Right.ADMINISTER
                 && Requests.operation(request)
                         .filter(Operation::isAdministrative)
                         .isPresent()) {
-            throw new InvalidRequestException("this client may not administer the cluster: it needs the token of"
+            throw FailureCode.NOT_ALLOWED.failure("this client may not administer the cluster: it needs the token of"
                     + " administrators, which its servers set by ClientPortOptions.tokens");
         }
     }

@@ -1,23 +1,33 @@
 package io.raftkit.client.port;
 
-import io.netty.util.concurrent.DefaultThreadFactory;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
-import io.raftkit.client.HostReport;
+import io.raftkit.client.admin.HostOperations;
+import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.HostReports;
 import io.raftkit.client.protocol.MemberPorts;
-import io.raftkit.error.InvalidRequestException;
+import io.raftkit.client.protocol.Requests;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.CorruptRecordException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Snapshot;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.SnapshotStream;
 import io.raftkit.transport.netty.HostPort;
+import io.raftkit.transport.netty.TlsOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,24 +37,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The groups of a host, and the requests that concern the host itself. Used on the event loop of the port. */
 public final class HostTarget implements PortTarget {
-    /** The steps of {@link #place}. */
-    public enum Step {
-        CREATE,
-        JOIN,
-        REMOVE,
-        MOVE,
-        DRAIN
-    }
 
     /** A peer that has named no client port in this time has none, or is down. */
     private static final long NANOS_TO_HEAR = TimeUnit.SECONDS.toNanos(2);
@@ -52,32 +49,24 @@ public final class HostTarget implements PortTarget {
     private final RaftHost host;
     private final List<Endpoint> configured;
 
-    /** Starts and removes replicas, which waits for the disk and the application. It has a thread only meanwhile. */
-    private final ExecutorService worker;
-
-    /** The moves and drains that go on, so that a client that asks again waits for the same one. */
-    private final Map<String, CompletableFuture<Void>> running = new ConcurrentHashMap<>();
+    private final PeerPorts others;
+    private final HostOperations operations;
 
     /** For each peer, the time at which it was first seen. */
     private final Map<NodeId, Long> peerSince = new HashMap<>();
 
-    private Map<NodeId, Endpoint> ports = Map.of();
+    private volatile Map<NodeId, Endpoint> ports = Map.of();
     private MemberPorts hosts = new MemberPorts(0, List.of(), List.of());
     private @Nullable HostPort own;
 
     /** The group {@code default} may have lone nodes as members, which exchange their ports within the group. */
     private @Nullable RaftNode ofDefault;
 
-    public HostTarget(RaftHost host, List<Endpoint> configured) {
+    public HostTarget(RaftHost host, List<Endpoint> configured, @Nullable TlsOptions tls, boolean isPlainTextAllowed) {
         this.host = host;
         this.configured = configured;
-        this.worker = new ThreadPoolExecutor(
-                0,
-                1,
-                1,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(), // its requests count against the limit of their connection
-                new DefaultThreadFactory("raftkit-" + host.id() + "-placement", true));
+        this.others = new PeerPorts(host.id(), tls, isPlainTextAllowed, () -> ports);
+        this.operations = HostOperations.portOpens(host, others);
     }
 
     @Override
@@ -160,74 +149,55 @@ public final class HostTarget implements PortTarget {
         return members.contains(host.id()) ? new MemberPorts(status.configurationIndex(), members, addresses) : null;
     }
 
-    /** The encoded {@link HostReport}. */
-    Bytes report() {
-        return HostReports.encode(HostReports.of(host));
-    }
-
-    /**
-     * Creates, removes or moves replicas of this host. The text of the request is the {@link Step} and the group's
-     * name; each line of its body is a member or a target.
-     */
-    CompletableFuture<Void> place(Frame request) {
-        String[] words = request.text().split(" ", 2);
-        Step step = Step.valueOf(words[0]);
-        String group = words.length == 2 ? words[1] : "";
-        List<Endpoint> endpoints =
-                request.body().toUtf8().lines().map(Endpoint::parse).toList();
-        if (step == Step.MOVE && endpoints.size() != 1) {
-            throw new InvalidRequestException("a move has one target, not " + endpoints);
-        }
-        String key = request.text() + endpoints;
-        return switch (step) {
-            case CREATE -> CompletableFuture.runAsync(() -> create(GroupId.of(group), endpoints), worker);
-            case JOIN -> CompletableFuture.runAsync(() -> join(GroupId.of(group), endpoints), worker);
-            case REMOVE -> CompletableFuture.runAsync(() -> host.remove(GroupId.of(group)), worker);
-            case MOVE -> once(key, () -> host.move(GroupId.of(group), endpoints.get(0)));
-            case DRAIN -> once(key, () -> host.drain(endpoints, progress -> {}));
+    /** Serves a request that concerns the host itself, and returns the body of the answer. */
+    CompletableFuture<Bytes> serve(Frame request, String token) {
+        Operation operation = Requests.operation(request).orElseThrow();
+        return switch (operation) {
+            case LIST_GROUPS -> completedFuture(HostReports.encode(HostReports.of(host, request.text())));
+            case DRAIN -> operations.drain(endpoints(request)).thenApply(done -> Bytes.EMPTY);
+            default -> change(operation, request, token).thenApply(done -> Bytes.EMPTY);
         };
     }
 
-    /** Can be repeated, because a client may have reached only some of the members. */
-    private void create(GroupId group, List<Endpoint> members) {
-        RaftNode node = host.node(group).orElse(null);
-        if (node == null) {
-            node = host.group(group).members(members).start();
-        }
-        List<NodeId> present = node.status().configuration().endpoints().stream()
-                .map(Endpoint::id)
-                .sorted()
-                .toList();
-        if (!present.isEmpty()
-                && !present.equals(members.stream().map(Endpoint::id).sorted().toList())) {
-            throw new InvalidRequestException(
-                    "the group " + group + " exists on " + id() + " with the members " + present);
-        }
-        NodeHealth health = node.health();
-        if (!health.isLive()) {
-            throw new InvalidRequestException("the group " + group + " exists on " + id() + ", but " + health.reason());
-        }
+    private CompletableFuture<Void> change(Operation operation, Frame request, String token) {
+        GroupId group = GroupId.of(Requests.argument(request));
+        return switch (operation) {
+            case CREATE_GROUP -> operations.create(group, endpoints(request), others.apply(token));
+            case JOIN_GROUP -> operations.join(group, endpoints(request), others.apply(token));
+            case START_GROUP -> operations.start(group);
+            case REMOVE_GROUP -> operations.remove(group);
+            case MOVE_GROUP -> operations.move(group, target(request));
+            case UPLOAD_BACKUP -> operations.restores().upload(group, request.value(), request.body());
+            case RESTORE_GROUP -> operations.restores().restore(group, file -> backup(request.body(), file));
+            default -> throw new IllegalArgumentException(operation + " is no operation of a host");
+        };
     }
 
-    private void join(GroupId group, List<Endpoint> known) {
-        if (host.node(group).isEmpty()) {
-            host.group(group).join(known.toArray(Endpoint[]::new)).start();
-        }
+    /** Each line of the body is a member or a target. */
+    private static List<Endpoint> endpoints(Frame request) {
+        return request.body().toUtf8().lines().map(Endpoint::parse).toList();
     }
 
-    private CompletableFuture<Void> once(String key, Supplier<CompletableFuture<Void>> work) {
-        CompletableFuture<Void> present = running.get(key);
-        if (present != null && !present.isDone()) {
-            return present;
+    private static Endpoint target(Frame request) {
+        List<Endpoint> targets = endpoints(request);
+        if (targets.size() != 1) {
+            throw new IllegalArgumentException("a move has one target, not " + targets);
         }
-        CompletableFuture<Void> begun = CompletableFuture.completedFuture(work).thenComposeAsync(Supplier::get, worker);
-        running.put(key, begun);
-        var unused = begun.whenComplete((done, failure) -> running.remove(key, begun));
-        return begun;
+        return targets.get(0);
+    }
+
+    private static SnapshotStream backup(Bytes description, Path state) throws IOException {
+        try {
+            Snapshot snapshot = Snapshot.decode(description);
+            return new SnapshotStream(snapshot, SnapshotStore.verified(snapshot, Files.newInputStream(state)));
+        } catch (CorruptRecordException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     @Override
     public void close() {
-        worker.shutdown();
+        operations.portClosed(others);
+        others.close();
     }
 }

@@ -171,12 +171,10 @@ sealed interface Protocol {
 
         @Override
         public CompletableFuture<Bytes> serveHost(Frame request, String token) throws ProtocolViolationException {
-            return switch (request.kind()) {
-                case GROUPS -> completedFuture(host.report());
-                case PLACE -> host.place(request).thenApply(done -> Bytes.EMPTY);
-                default ->
-                    throw new ProtocolViolationException("a client cannot send " + request.kind() + " without a group");
-            };
+            if (request.kind() != Kind.GROUPS && request.kind() != Kind.PLACE) {
+                throw new ProtocolViolationException("a client cannot send " + request.kind() + " without a group");
+            }
+            return completedFuture(request).thenCompose(frame -> host.serve(frame, token));
         }
 
         @Override

@@ -283,7 +283,7 @@ public final class ServedClient extends ChannelInboundHandlerAdapter {
                         .whenComplete((body, failure) -> target.accept(
                                 failure == null
                                         ? new Frame(Kind.ANSWER, request.number(), 0, "", body)
-                                        : Failure.ofPlacement(request.number(), failure)));
+                                        : Failure.ofOperation(request.number(), failure)));
             } else if (group == null) {
                 throw new NotLeaderException(server.id() + " no longer serves the group", null);
             } else if (request.kind() != Kind.STATUS && !flow.hasRoom(group.load(), cost)) {

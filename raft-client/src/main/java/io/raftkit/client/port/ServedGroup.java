@@ -1,8 +1,11 @@
 package io.raftkit.client.port;
 
-import io.raftkit.Administration;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
+import io.raftkit.client.admin.MemberChanges;
+import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.client.protocol.Failure;
@@ -10,6 +13,7 @@ import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Limits;
 import io.raftkit.client.protocol.MemberPorts;
+import io.raftkit.client.protocol.Requests;
 import io.raftkit.client.protocol.ServerReports;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
@@ -20,12 +24,15 @@ import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Published;
 import io.raftkit.model.Snapshot;
+import io.raftkit.model.Suffrage;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import java.util.ArrayList;
@@ -170,10 +177,11 @@ final class ServedGroup {
             case EVENTS -> follow(target, request);
             case STATUS -> target.accept(new Frame(Kind.ANSWER, number, 0, "", ServerReports.describe(node)));
             case MEMBERS, TRANSFER, SNAPSHOT ->
-                administer(request)
+                completedFuture(request)
+                        .thenCompose(this::administer)
                         .whenComplete((index, failure) -> target.accept(
                                 index == null
-                                        ? Failure.encode(number, Objects.requireNonNull(failure))
+                                        ? Failure.ofOperation(number, Objects.requireNonNull(failure))
                                         : new Frame(Kind.ANSWER, number, index, "", Bytes.EMPTY)));
             default -> throw new ProtocolViolationException("a client cannot send " + request.kind());
         }
@@ -234,16 +242,20 @@ final class ServedGroup {
     }
 
     private CompletableFuture<Long> administer(Frame request) {
-
-        Administration administration = node.administration();
-        return switch (request.kind()) {
-            case MEMBERS -> administration.changeMembership(Configuration.decode(request.body()), request.value());
-            case TRANSFER ->
-                (request.text().isEmpty()
-                                ? administration.transferLeadership()
-                                : administration.transferLeadership(NodeId.of(request.text())))
+        MemberChanges members = MemberChanges.at(node);
+        Operation operation = Requests.operation(request).orElseThrow();
+        String argument = Requests.argument(request);
+        return switch (operation) {
+            case CHANGE_MEMBERS ->
+                node.administration().changeMembership(Configuration.decode(request.body()), request.value());
+            case ADD_MEMBER -> members.add(Member.joining(Endpoint.parse(argument), Suffrage.LEARNER));
+            case REMOVE_MEMBER -> members.remove(NodeId.of(argument));
+            case READMIT_MEMBER -> members.readmit(NodeId.of(argument));
+            case TRANSFER_LEADERSHIP ->
+                members.transfer(request.text().isEmpty() ? null : NodeId.of(request.text()))
                         .thenApply(done -> 0L);
-            default -> node.snapshot().thenApply(Snapshot::index);
+            case TAKE_SNAPSHOT -> node.snapshot().thenApply(Snapshot::index);
+            default -> throw new IllegalArgumentException(operation + " is no operation of a node");
         };
     }
 

@@ -1,5 +1,6 @@
 package io.raftkit.client.protocol;
 
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.error.ConfigurationConflictException;
 import io.raftkit.error.DiskFullException;
 import io.raftkit.error.EventsDroppedException;
@@ -18,11 +19,10 @@ import io.raftkit.error.StorageException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import java.util.Objects;
-import java.util.concurrent.CompletionException;
 
 /**
  * The failure of a request, as a frame: the body is the failure's code, and {@code value} is the index that some
- * failures carry.
+ * failures carry. The label of a {@link FailureCode} may follow in the body; earlier releases ignore it.
  */
 public enum Failure {
     STATE_MACHINE(1, StateMachineException.class),
@@ -41,7 +41,7 @@ public enum Failure {
     UNREACHABLE(14, UnreachableException.class),
     STORAGE(15, StorageException.class);
 
-    /** How servers of all releases refuse a command of a client that may only read. */
+    /** The refusal of a command of a client that may only read. Releases before 0.4.0 know it by this text. */
     public static final String READ_ONLY = "the token of this client allows it to read, not to write";
 
     private static final int MAX_CHARACTERS = 1000;
@@ -56,8 +56,14 @@ public enum Failure {
 
     /** The reply to the request {@code number}. */
     public static Frame encode(long number, Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        return encode(
+                number,
+                thrown,
+                FailureCode.given(thrown).map(FailureCode::label).orElse(""));
+    }
+
+    private static Frame encode(long number, Throwable thrown, String label) {
+        Throwable cause = FailureCode.cause(thrown);
         Failure failure = STATE_MACHINE; // any other exception that the state machine threw in a query
         for (Failure each : values()) {
             if (each.type.isInstance(cause)) {
@@ -78,15 +84,30 @@ public enum Failure {
                 number,
                 value,
                 shortened(String.valueOf(cause.getMessage())),
-                Bytes.wrap(new byte[] {failure.code}));
+                Bytes.utf8((char) failure.code + label));
     }
 
-    /** The reply to a request that a host has refused or failed. No state machine was asked. */
-    public static Frame ofPlacement(long number, Throwable thrown) {
-        Throwable cause =
-                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    /** The reply to an operation that was refused or has failed. No state machine was asked. */
+    public static Frame ofOperation(long number, Throwable thrown) {
+        Throwable cause = FailureCode.cause(thrown);
         String message = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-        return encode(number, cause instanceof RaftException ? cause : new InvalidRequestException(message));
+        return encode(
+                number,
+                cause instanceof RaftException ? cause : new InvalidRequestException(message),
+                FailureCode.of(cause).label());
+    }
+
+    /** Whether a server has refused an operation without a code. One before 0.4.0 does so if it does not know it. */
+    public static boolean isOfEarlierRelease(Throwable failure) {
+        Throwable cause = FailureCode.cause(failure);
+        return (cause instanceof InvalidRequestException || cause instanceof StateMachineException)
+                && FailureCode.given(cause).isEmpty();
+    }
+
+    /** Replaces the message of such a server, which names only the part that it could not decode. */
+    public static RaftException needsUpgrade(String server) {
+        return FailureCode.UNSUPPORTED.failure(server + " runs a release before 0.4.0, whose client port does not know"
+                + " this request: upgrade it, or use its HTTP port");
     }
 
     /** A text that fits into a frame. */
@@ -100,6 +121,15 @@ public enum Failure {
      * @param asked the index in the request
      */
     public static RaftException decode(Frame reply, long asked) {
+        RaftException failure = exception(reply, asked);
+        return reply.body().length() <= 1
+                ? failure
+                : FailureCode.parse(reply.body().slice(1).toUtf8())
+                        .orElse(FailureCode.of(failure)) // a code of a later version
+                        .mark(failure);
+    }
+
+    private static RaftException exception(Frame reply, long asked) {
         Failure failure = STATE_MACHINE; // also for codes that a later version adds
         for (Failure each : values()) {
             if (!reply.body().isEmpty() && reply.body().at(0) == each.code) {

@@ -49,7 +49,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         LEADER(8),
         /** Asks for a {@link ServerReport}. */
         STATUS(9),
-        /** Replaces the members of the configuration at the index {@code value} with those in the body. */
+        /** Replaces the configuration at the index {@code value} with the body; with a text, see {@link Requests}. */
         MEMBERS(10),
         /** Requests a leadership transfer; the text is the target's id, or empty. */
         TRANSFER(11),
@@ -67,7 +67,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
          * remedy of the handshake, and the text the reason.
          */
         DETACH(15),
-        /** Protocol 2, for {@link Frame#HOST}: asks for a {@link HostReport}. */
+        /** Protocol 2, for {@link Frame#HOST}: asks for a {@link HostReport}; with a text, of that group only. */
         GROUPS(16),
         /** Protocol 2, for {@link Frame#HOST}: see {@link Requests}. */
         PLACE(17);

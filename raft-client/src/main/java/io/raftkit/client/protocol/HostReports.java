@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Creates, encodes and decodes a {@link HostReport}. */
 public final class HostReports {
@@ -27,9 +28,13 @@ public final class HostReports {
 
     private HostReports() {}
 
-    public static HostReport of(RaftHost host) {
-        List<Replica> replicas = host.stored().stream()
-                .map(group -> host.node(group).map(node -> of(group, node)).orElseGet(() -> notStarted(host, group)))
+    /** The report of one group, or of all if {@code only} is empty. */
+    public static HostReport of(RaftHost host, String only) {
+        Stream<GroupId> groups = only.isEmpty()
+                ? host.stored().stream()
+                : Stream.of(GroupId.of(only)).filter(host::isStored);
+        List<Replica> replicas = groups.map(
+                        group -> host.node(group).map(node -> of(group, node)).orElseGet(() -> notStarted(host, group)))
                 .toList();
         return new HostReport(host.id(), host.endpoint().address(), replicas, "");
     }

@@ -1,8 +1,8 @@
 package io.raftkit.client.protocol;
 
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.Frame.Kind;
-import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import java.util.List;
@@ -60,7 +60,7 @@ public final class Requests {
         return FORMS.stream()
                 .filter(form -> form.kind() == kind && form.word().equals(word))
                 .findAny()
-                .orElseThrow(() -> new InvalidRequestException(
+                .orElseThrow(() -> FailureCode.UNSUPPORTED.failure(
                         "this server does not know the request " + Endpoint.printable(word) + ": upgrade it"))
                 .operation();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.protocol.ClientHandshake.Hello;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -141,5 +143,18 @@ class ClientProtocolTest {
                 new MemberPorts(9, List.of(NodeId.of("n1"), NodeId.of("n2")), List.of(Endpoint.parse("n1=a:1")));
         assertThat(directory.encode()).isEqualTo(new Frame(Kind.SERVERS, 0, 9, "", Bytes.utf8("n1=a:1\nn2\n")));
         assertThat(MemberPorts.decode(directory.encode())).isEqualTo(directory);
+    }
+
+    @Test
+    void failureOfAnOperationAppendsItsLabelWhichEarlierReleasesLack() {
+        Frame reply = Failure.ofOperation(3, FailureCode.NO_GROUP.failure("x"));
+        Frame earlier = new Frame(Kind.FAILURE, 3, 0, "x", bytes("03"));
+
+        assertThat(reply.body()).isEqualTo(Bytes.utf8("\3no_group"));
+        assertThat(Failure.isOfEarlierRelease(Failure.decode(reply, 0))).isFalse();
+        assertThat(Failure.isOfEarlierRelease(Failure.decode(earlier, 0))).isTrue();
+        assertThat(Stream.of(FailureCode.values()).map(FailureCode::label).collect(Collectors.joining(" ")))
+                .isEqualTo("invalid not_allowed no_group no_member group_needed group_exists member_exists not_lost"
+                        + " conflict not_restored unsupported not_running no_address unavailable under_way failed");
     }
 }

@@ -11,6 +11,8 @@ import io.raftkit.model.SnapshotProgress;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeListener;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,8 @@ public final class EventReporter {
 
     /** Servers that have sent an invalid message: logged once each. */
     private final Set<NodeId> suspects = ConcurrentHashMap.newKeySet();
+
+    private final Map<NodeId, Incarnation> newIncarnations = new ConcurrentHashMap<>();
 
     EventReporter(
             NodeSettings settings,
@@ -164,6 +168,7 @@ public final class EventReporter {
 
     /** Reports, on the leader, that a member has restarted with an empty disk. */
     public void memberLostData(NodeId member, Incarnation now) {
+        newIncarnations.put(member, now);
         LOG.error(
                 "{}: {} has lost its data, and its new incarnation is {}. It neither votes nor acknowledges entries"
                         + " until it is re-added as a learner: by this leader in a minute if it may join, or by you",
@@ -171,6 +176,11 @@ public final class EventReporter {
                 member,
                 now);
         callListener(() -> listener.memberLostData(member, now));
+    }
+
+    /** The last incarnation that {@link #memberLostData} has reported for a member. */
+    public Optional<Incarnation> newIncarnation(NodeId member) {
+        return Optional.ofNullable(newIncarnations.get(member));
     }
 
     /** Reports the members that one comparison has named. They share a description. */

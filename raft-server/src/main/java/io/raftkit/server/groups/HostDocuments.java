@@ -2,6 +2,8 @@ package io.raftkit.server.groups;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.HostOperations;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
@@ -15,13 +17,14 @@ import io.raftkit.server.setup.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A host and its groups as JSON. No document grows with the number of groups. */
-record HostDocuments(HostView view, HostHealth health, Moves moves, OtherServers others) {
+record HostDocuments(HostView view, HostHealth health, HostOperations operations, OtherServers others) {
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1000;
     private static final int ROWS_OF_PAGE = 50;
@@ -47,7 +50,7 @@ record HostDocuments(HostView view, HostHealth health, Moves moves, OtherServers
                 view.others().values().stream()
                         .map(other -> host(other, census))
                         .toList());
-        moves.describeDrain(document);
+        operations.lastDrain().ifPresent(drain -> document.put("drain", drain(drain, census)));
         view.host().failure().ifPresent(cause -> document.put("failure", ErrorText.of(cause)));
         document.put("version", RaftKitVersion.current());
         return document;
@@ -73,8 +76,28 @@ record HostDocuments(HostView view, HostHealth health, Moves moves, OtherServers
 
     private Map<String, @Nullable Object> row(GroupRow row) {
         Map<String, @Nullable Object> document = row.json();
-        moves.describe(row.name(), document);
+        operations.lastMove(row.name()).ifPresent(move -> {
+            if (move.result().isDone()) {
+                failure(move.result()).ifPresent(text -> document.put("moveFailure", text));
+            } else {
+                document.put("moving", ClusterNode.json(move.target()));
+            }
+        });
         return document;
+    }
+
+    private static Map<String, Object> drain(CompletableFuture<Void> drain, Census census) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("remaining", drain.isDone() && !drain.isCompletedExceptionally() ? 0 : census.rows.size());
+        failure(drain).ifPresent(text -> document.put("failure", text));
+        return document;
+    }
+
+    private static Optional<String> failure(CompletableFuture<Void> work) {
+        return work.isCompletedExceptionally()
+                ? Optional.of(work.handle((done, failure) -> ErrorText.of(FailureCode.cause(failure)))
+                        .join())
+                : Optional.empty();
     }
 
     /** {@code GET /groups}: by name, so that a page begins at the right group whatever has changed since the last. */

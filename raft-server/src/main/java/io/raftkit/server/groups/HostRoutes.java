@@ -4,11 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.HostListener;
 import io.raftkit.RaftNode;
+import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.HostOperations;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
+import io.raftkit.server.routes.CodedResponses;
 import io.raftkit.server.routes.Failures;
 import io.raftkit.server.routes.GroupPath;
 import io.raftkit.server.routes.OtherServers;
@@ -22,15 +25,14 @@ import java.util.function.Supplier;
  *
  * <ul>
  *   <li>{@code /status}, {@code /groups} and {@code /ui/hosts} are {@link HostDocuments};
- *   <li>{@code /groups/NAME} and its {@code /start} are {@link GroupChanges};
- *   <li>its {@code /move}, and {@code /drain}, are {@link Moves}, and its {@code /restore} is {@link Restores};
+ *   <li>{@code /drain}, {@code /groups/NAME}, and its start, move and restore are {@link GroupChanges};
  *   <li>all else below it is {@link GroupRoutes}.
  * </ul>
  */
 public final class HostRoutes implements RequestHandler, HostListener {
     /** The routes of an application that has none. */
-    public static final RequestHandler NONE = request -> completedFuture(HttpResponse.problem(
-            HttpResponse.NOT_FOUND,
+    public static final RequestHandler NONE = request -> completedFuture(CodedResponses.of(
+            FailureCode.GROUP_NEEDED,
             "there is no " + request.rawPath()
                     + " on a host of groups: there are /status, /groups, /drain, /metrics, /ui"
                     + " and /health/ready, and the routes of a node below /groups/NAME"));
@@ -38,21 +40,20 @@ public final class HostRoutes implements RequestHandler, HostListener {
     private static final String HOSTS = "/ui/hosts";
 
     /** What the routes of a host share with its server. */
-    public record Parts(HostView view, HostHealth health, OtherServers others, Workers workers, Restores restores) {}
+    public record Parts(HostView view, HostHealth health, OtherServers others, HostOperations operations) {}
 
     private final HostDocuments documents;
     private final GroupChanges changes;
-    private final Moves moves;
-    private final Restores restores;
+
     private final GroupRoutes groups;
     private final ServerMetrics metrics;
     private final RequestHandler application;
 
     public HostRoutes(Parts parts, GroupRoutes groups, ServerMetrics metrics, RequestHandler application) {
-        this.moves = new Moves(parts.view(), parts.others());
-        this.documents = new HostDocuments(parts.view(), parts.health(), moves, parts.others());
-        this.changes = new GroupChanges(parts.view(), parts.others(), parts.workers());
-        this.restores = parts.restores();
+
+        this.documents = new HostDocuments(parts.view(), parts.health(), parts.operations(), parts.others());
+        this.changes = new GroupChanges(parts.view(), parts.others(), parts.operations());
+
         this.groups = groups;
         this.metrics = metrics;
         this.application = application;
@@ -79,7 +80,7 @@ public final class HostRoutes implements RequestHandler, HostListener {
             case "/status" -> only("GET", request, () -> completedFuture(documents.status()));
             case "/metrics" -> only("GET", request, () -> completedFuture(metrics.scrape()));
             case HOSTS -> only("GET", request, () -> completedFuture(documents.hosts()));
-            case GroupPath.DRAIN -> only("POST", request, () -> moves.drain(request));
+            case GroupPath.DRAIN -> only("POST", request, () -> changes.drain(request));
             case "/ui" -> request.method().equals("GET") ? completedFuture(Pages.HOSTS) : notAllowed(request, "GET");
             case GroupPath.GROUPS ->
                 request.method().equals("GET") ? completedFuture(documents.list(request)) : notAllowed(request, "GET");
@@ -95,16 +96,16 @@ public final class HostRoutes implements RequestHandler, HostListener {
             case "" ->
                 switch (request.method()) {
                     case "GET" -> only("GET", request, () -> completedFuture(documents.group(group)));
-                    case "PUT" -> changes.create(group, request);
-                    case "DELETE" -> changes.remove(group, request);
+                    case "PUT" -> CodedResponses.answered(() -> changes.create(group, request));
+                    case "DELETE" -> CodedResponses.answered(() -> changes.remove(group, request));
                     default -> notAllowed(request, "GET, PUT, DELETE");
                 };
             case GroupPath.START -> only("POST", request, () -> changes.start(group));
-            case GroupPath.MOVE -> only("POST", request, () -> moves.move(group, request));
+            case GroupPath.MOVE -> only("POST", request, () -> changes.move(group, request));
             case GroupPath.RESTORE ->
                 switch (request.method()) {
-                    case "PUT" -> restores.upload(group, request);
-                    case "POST" -> only("POST", request, () -> restores.restore(group, () -> documents.group(group)));
+                    case "PUT" -> CodedResponses.answered(() -> changes.upload(group, request));
+                    case "POST" -> only("POST", request, () -> changes.restore(group, () -> documents.group(group)));
                     default -> notAllowed(request, "PUT, POST");
                 };
             default -> groups.route(group, rest, request);
@@ -118,7 +119,7 @@ public final class HostRoutes implements RequestHandler, HostListener {
             return notAllowed(request, method);
         }
         var unused = Input.query(request); // checks it
-        return answer.get();
+        return CodedResponses.answered(answer);
     }
 
     private static CompletableFuture<HttpResponse> notAllowed(HttpRequest request, String allowed) {
@@ -134,6 +135,5 @@ public final class HostRoutes implements RequestHandler, HostListener {
     @Override
     public void closed(GroupId group, RaftNode node) {
         groups.closed(group);
-        moves.forget(group);
     }
 }

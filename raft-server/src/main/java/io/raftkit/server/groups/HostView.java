@@ -3,11 +3,12 @@ package io.raftkit.server.groups;
 import io.raftkit.HostListener;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.client.admin.HostOperations;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpResponse;
-import io.raftkit.server.routes.GroupPath;
+import io.raftkit.server.routes.CodedResponses;
 import io.raftkit.server.setup.Addresses;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +65,7 @@ public final class HostView implements HostListener {
     }
 
     /** Lets the next request count again. */
-    void changed() {
+    public void changed() {
         latest = null;
     }
 
@@ -102,14 +103,6 @@ public final class HostView implements HostListener {
 
     /** The answer to a request for a group without a node. */
     HttpResponse absent(GroupId group) {
-        return has(group)
-                ? HttpResponse.problem(
-                        HttpResponse.UNAVAILABLE,
-                        "group " + group + " does not run on host " + host.id() + ": "
-                                + GroupRow.of(host, group).health().reason() + "; start it with POST "
-                                + GroupPath.to(group) + GroupPath.START)
-                : HttpResponse.problem(
-                        HttpResponse.NOT_FOUND,
-                        "host " + host.id() + " has no group " + group + ": see GET /groups, or ask another host");
+        return CodedResponses.of(HostOperations.absent(host, group));
     }
 }

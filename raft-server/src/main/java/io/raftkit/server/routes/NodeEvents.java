@@ -3,7 +3,6 @@ package io.raftkit.server.routes;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
-import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -43,9 +41,6 @@ public final class NodeEvents implements NodeListener {
     private final FormerMembers former;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final ActiveSnapshots snapshots = new ActiveSnapshots(System::nanoTime);
-
-    /** The new incarnations of members that lost their data, as seen by this node while it was leader. */
-    private final Map<NodeId, Incarnation> newIncarnations = new ConcurrentHashMap<>();
 
     /** The reason why this new node does not take part, and the remedy; null if there is no problem. */
     private volatile @Nullable String obstacle;
@@ -93,11 +88,6 @@ public final class NodeEvents implements NodeListener {
     /** Completes with the cause when the node has failed. */
     public CompletableFuture<Throwable> failure() {
         return failure;
-    }
-
-    /** The incarnation of a member that lost its data and was started again; empty if this node saw no such member. */
-    public Optional<Incarnation> newIncarnation(NodeId member) {
-        return Optional.ofNullable(newIncarnations.get(member));
     }
 
     /** The status of the node, without the node itself among the members if it was removed. */
@@ -159,10 +149,5 @@ public final class NodeEvents implements NodeListener {
         String howToJoin = advice.get().howToJoin().apply(cluster);
         LOG.error(howToJoin);
         obstacle = howToJoin;
-    }
-
-    @Override
-    public void memberLostData(NodeId member, Incarnation now) {
-        newIncarnations.put(member, now);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkit.server.routes;
 
 import io.raftkit.RaftNode;
+import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.server.http.RequestHandler;
 import java.time.Duration;
 import java.util.Map;
@@ -34,8 +35,7 @@ public final class NodeRoutes {
             Supplier<ServerMetrics> meters,
             OtherServers others,
             RequestHandler next) {
-        MemberRoutes members = new MemberRoutes(
-                node.administration(), () -> events.status(node), events::newIncarnation, CHANGE_LIMIT);
+        MemberRoutes members = new MemberRoutes(MemberChanges.at(node), () -> events.status(node), CHANGE_LIMIT);
         return new ServerRoutes(
                 Map.of(
                         "/status",

@@ -1,5 +1,6 @@
 package io.raftkit.server.routes;
 
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpRequest;
@@ -9,6 +10,7 @@ import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -115,13 +117,16 @@ public final class OtherServers {
         }
         return Optional.of(client.get()
                 .sendAsync(copy.build(), BodyHandlers.ofByteArray())
-                .thenApply(answer -> new HttpResponse(
-                        answer.statusCode(),
-                        Map.of(
-                                "Content-Type",
-                                answer.headers().firstValue("Content-Type").orElse("text/plain")),
-                        Bytes.wrap(answer.body())))
+                .thenApply(answer ->
+                        new HttpResponse(answer.statusCode(), headers(answer.headers()), Bytes.wrap(answer.body())))
                 .exceptionally(failure -> HttpResponse.problem(
                         HttpResponse.UNAVAILABLE, "node " + to + " does not answer at http://" + address)));
+    }
+
+    private static Map<String, String> headers(HttpHeaders answer) {
+        Map<String, String> kept = new HashMap<>();
+        kept.put("Content-Type", answer.firstValue("Content-Type").orElse("text/plain"));
+        answer.firstValue(FailureCode.HEADER).ifPresent(code -> kept.put(FailureCode.HEADER, code));
+        return kept;
     }
 }

@@ -3,7 +3,6 @@ package io.raftkit.server.setup;
 import io.raftkit.transport.netty.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,15 +37,6 @@ public final class Addresses {
         }
         HostPort address = HostPort.parse(text);
         return address.host().isEmpty() ? new HostPort(LOOPBACK, port) : address;
-    }
-
-    /** Whether two texts name one address. Looks no name up; an empty host and {@code localhost} are loopback. */
-    public static boolean areSame(String one, String other) {
-        return normal(one).equals(normal(other));
-    }
-
-    private static String normal(String address) {
-        return address.toLowerCase(Locale.ROOT).replaceFirst("^(localhost)?:(?=[0-9]+$)", LOOPBACK + ":");
     }
 
     /** Looks the host up; the result is unresolved if the name is unknown. */

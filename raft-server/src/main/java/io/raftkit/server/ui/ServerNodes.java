@@ -3,11 +3,13 @@ package io.raftkit.server.ui;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.RaftNode;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
+import io.raftkit.server.routes.CodedResponses;
 import io.raftkit.server.routes.OtherServers;
 import io.raftkit.server.routes.ServerMetrics;
 import io.raftkit.server.setup.Json;
@@ -48,8 +50,8 @@ public record ServerNodes(RaftNode node, Supplier<ServerMetrics> metrics, OtherS
         return !ids().contains(id)
                 ? completedFuture(HttpResponse.problem(HttpResponse.NOT_FOUND, "node " + id + " is not a member"))
                 : others.passOn(NodeId.of(id), request)
-                        .orElseGet(() -> completedFuture(HttpResponse.problem(
-                                HttpResponse.UNAVAILABLE, "this server does not know the HTTP address of node " + id)));
+                        .orElseGet(() -> completedFuture(CodedResponses.of(
+                                FailureCode.NO_ADDRESS, "this server does not know the HTTP address of node " + id)));
     }
 
     @Override

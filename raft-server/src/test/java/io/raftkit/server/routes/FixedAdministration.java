@@ -1,6 +1,7 @@
 package io.raftkit.server.routes;
 
 import io.raftkit.Administration;
+import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.error.ConfigurationConflictException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.ClusterId;
@@ -51,7 +52,14 @@ public final class FixedAdministration implements Administration {
     }
 
     public MemberRoutes routes(Duration limit) {
-        return new MemberRoutes(this, this::view, member -> Optional.ofNullable(newIncarnations.get(member)), limit);
+        return new MemberRoutes(
+                new MemberChanges(
+                        this,
+                        this::view,
+                        () -> CompletableFuture.completedFuture(0L),
+                        member -> Optional.ofNullable(newIncarnations.get(member))),
+                this::view,
+                limit);
     }
 
     @Override

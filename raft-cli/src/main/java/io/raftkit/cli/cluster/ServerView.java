@@ -1,0 +1,165 @@
+package io.raftkit.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.client.ServerReport;
+import io.raftkit.client.ServerVersions;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One server in the status of a cluster.
+ *
+ * @param role null if it is not known
+ * @param reason its problem; empty if it has none
+ * @param seenBy for a server that cannot be asked, the one that is connected to it
+ * @param details null unless it has answered
+ */
+public record ServerView(
+        @Nullable String role,
+        String reason,
+        List<String> connected,
+        @Nullable String seenBy,
+        @Nullable Details details) {
+    /** Servers of earlier releases leave out the parts that can be null. {@code members} come only over HTTP. */
+    record Details(
+            @Nullable String leader,
+            Log log,
+            @Nullable String cause,
+            @Nullable List<String> members,
+            @Nullable InForce inForce,
+            @Nullable Release release) {}
+
+    record Log(
+            @Nullable Long term,
+            @Nullable Long last,
+            @Nullable Long committed,
+            @Nullable Long applied) {}
+
+    /** {@code clusterId} is null before the cluster has begun. */
+    record InForce(@Nullable String clusterId, int features, int application) {}
+
+    record Release(
+            String version,
+            @Nullable Long features,
+            @Nullable Long application) {}
+
+    static ServerView silent(String reason) {
+        return new ServerView(null, reason, List.of(), null, null);
+    }
+
+    static ServerView of(ServerReport report, @Nullable ServerVersions versions) {
+        NodeStatus status = report.status();
+        ClusterId cluster = status.configuration().clusterId();
+        Levels levels = status.configuration().levels();
+        Details details = new Details(
+                Objects.toString(status.leader(), null),
+                new Log(status.term(), status.lastIndex(), status.commitIndex(), status.lastApplied()),
+                report.health().cause().name().toLowerCase(Locale.ROOT),
+                null,
+                new InForce(
+                        cluster.equals(ClusterId.NONE) ? null : cluster.toString(),
+                        levels.features(),
+                        levels.application()),
+                versions == null ? null : release(versions));
+        return new ServerView(
+                status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                report.health().reason(),
+                report.connected().stream().map(NodeId::value).toList(),
+                null,
+                details);
+    }
+
+    private static Release release(ServerVersions versions) {
+        Levels supported = versions.supported();
+        return new Release(versions.raftKit(), (long) supported.features(), (long) supported.application());
+    }
+
+    /** Reads the answer to {@code GET /ui/nodes/ID}. */
+    static ServerView parse(JsonNode view) {
+        InForce inForce = new InForce(
+                view.path("clusterId").textValue(),
+                view.path("featureLevel").asInt(),
+                view.path("applicationVersion").asInt());
+        Release release = new Release(
+                view.path("version").asText(),
+                number(view, "supportedFeatureLevel"),
+                number(view, "supportedApplicationVersion"));
+        Details details = new Details(
+                view.path("leader").textValue(),
+                new Log(number(view, "term"), number(view, "last"), number(view, "committed"), number(view, "applied")),
+                view.path("cause").textValue(),
+                texts(view.path("members")),
+                view.has("clusterId") ? inForce : null,
+                view.has("version") ? release : null);
+        return new ServerView(
+                view.path("role").textValue(),
+                view.path("reason").asText(),
+                texts(view.path("connected")),
+                null,
+                details);
+    }
+
+    private static @Nullable Long number(JsonNode view, String field) {
+        return view.has(field) ? view.path(field).asLong() : null;
+    }
+
+    private static List<String> texts(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false)
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    /** Whether it has answered, or is connected to a server that has. */
+    boolean isRunning() {
+        return details != null || seenBy != null;
+    }
+
+    Log log() {
+        return details == null ? new Log(null, null, null, null) : details.log();
+    }
+
+    /** The document for {@code --json}. */
+    ObjectNode json() {
+        ObjectNode view = Cluster.JSON.createObjectNode();
+        putIfKnown(view, "seenBy", seenBy);
+        putIfKnown(view, "role", role);
+        putIfKnown(view, "term", log().term());
+        if (details != null) {
+            view.put("leader", details.leader());
+        }
+        putIfKnown(view, "last", log().last());
+        putIfKnown(view, "committed", log().committed());
+        putIfKnown(view, "applied", log().applied());
+        view.put("reason", reason);
+        putIfKnown(view, "cause", details == null ? null : details.cause());
+        putIfKnown(view, "members", details == null ? null : details.members());
+        putIfKnown(view, "connected", isRunning() ? connected : null);
+        InForce inForce = details == null ? null : details.inForce();
+        if (inForce != null) {
+            view.put("clusterId", inForce.clusterId())
+                    .put("featureLevel", inForce.features())
+                    .put("applicationVersion", inForce.application());
+        }
+        Release release = details == null ? null : details.release();
+        if (release != null) {
+            view.put("version", release.version());
+            putIfKnown(view, "supportedFeatureLevel", release.features());
+            putIfKnown(view, "supportedApplicationVersion", release.application());
+        }
+        return view;
+    }
+
+    private static void putIfKnown(ObjectNode view, String field, @Nullable Object value) {
+        if (value != null) {
+            view.set(field, Cluster.JSON.valueToTree(value));
+        }
+    }
+}

@@ -1,0 +1,259 @@
+package io.raftkit.client.admin;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.raftkit.HostListener;
+import io.raftkit.RaftHost;
+import io.raftkit.RaftNode;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.RaftException;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the replicas of one host. All its ports share this object, so each sees the work that another has begun. No
+ * operation blocks, and each can be repeated. A refusal is thrown or fails the future, with a {@link FailureCode}.
+ */
+public final class HostOperations {
+    /** Static, because {@code ClientPort.open} gets only the host. An entry lasts while the host has a port. */
+    private static final Map<RaftHost, HostOperations> OPEN = new HashMap<>();
+
+    /** A move that runs or has failed. */
+    public record Move(NodeId target, CompletableFuture<Void> result) {}
+
+    private final RaftHost host;
+    private final Workers workers;
+    private final Restores restores;
+    private final Map<GroupId, Move> moves = new ConcurrentHashMap<>();
+
+    /** The failure of a move does not concern the next node of that group. */
+    private final HostListener forgetting = new HostListener() {
+        @Override
+        public void closed(GroupId group, RaftNode node) {
+            moves.computeIfPresent(group, (name, move) -> move.result().isDone() ? null : move);
+        }
+    };
+
+    /** For each client port, the other hosts as it reaches them with a token. */
+    private final List<Function<String, OtherHosts>> clientPorts = new CopyOnWriteArrayList<>();
+
+    private final boolean isOfServer;
+    private final Runnable onChange;
+    private volatile @Nullable CompletableFuture<Void> drain;
+
+    private HostOperations(RaftHost host, @Nullable Path uploads, boolean isOfServer, Runnable onChange) {
+        this.host = host;
+        this.workers = new Workers(host.id());
+        this.restores = new Restores(host, workers, uploads);
+        this.isOfServer = isOfServer;
+        this.onChange = onChange;
+        host.addListener(forgetting);
+    }
+
+    /**
+     * The operations of a server's host, before it opens any port, and until it calls {@link #stop}.
+     *
+     * @param uploads the directory for backups that arrive; null for a server in memory
+     * @param onChange called when a replica was removed or has moved
+     */
+    public static HostOperations ofServer(RaftHost host, @Nullable Path uploads, Runnable onChange) {
+        if (uploads != null) {
+            Restores.clear(uploads);
+        }
+        HostOperations operations = new HostOperations(host, uploads, true, onChange);
+        synchronized (OPEN) {
+            OPEN.put(host, operations);
+        }
+        return operations;
+    }
+
+    /** The operations for a client port, until it calls {@link #portClosed}. */
+    public static HostOperations portOpens(RaftHost host, Function<String, OtherHosts> port) {
+        synchronized (OPEN) {
+            HostOperations operations = OPEN.computeIfAbsent(
+                    host,
+                    key -> new HostOperations(host, Path.of(System.getProperty("java.io.tmpdir")), false, () -> {}));
+            operations.clientPorts.add(port);
+            return operations;
+        }
+    }
+
+    public void portClosed(Function<String, OtherHosts> port) {
+        synchronized (OPEN) {
+            if (clientPorts.remove(port) && clientPorts.isEmpty() && !isOfServer) {
+                close();
+            }
+        }
+    }
+
+    /** Refuses further changes, and waits for those that use the disk. */
+    public void stop() {
+        close();
+        workers.awaitEnd();
+    }
+
+    private void close() {
+        synchronized (OPEN) {
+            OPEN.remove(host, this);
+        }
+        host.removeListener(forgetting);
+        workers.close();
+        restores.close();
+    }
+
+    /** The other hosts at their client ports; none if this host has no such port itself. */
+    public OtherHosts atClientPorts(String token) {
+        return clientPorts.stream().findFirst().map(port -> port.apply(token)).orElse(OtherHosts.NONE);
+    }
+
+    public Restores restores() {
+        return restores;
+    }
+
+    /** Creates and starts a replica. Succeeds if it runs with these members. */
+    public CompletableFuture<Void> create(GroupId group, List<Endpoint> members, OtherHosts others) {
+        List<NodeId> ids = GroupRules.ids(members);
+        List<NodeId> strangers = host.isStored(group) ? List.of() : GroupRules.except(others.known(), ids);
+        CompletableFuture<?> check = GroupRules.find(group, strangers, others)
+                .thenAccept(found -> GroupRules.requireFreeName(group, ids, found));
+        return workers.run(group, check, () -> {
+            RaftNode node = host.node(group)
+                    .orElseGet(() -> host.group(group).members(members).start());
+            List<NodeId> present = members(group);
+            if (!present.isEmpty() && !present.equals(ids)) {
+                throw GroupRules.otherMembers(group, present);
+            }
+            NodeHealth health = node.health();
+            if (!health.isLive()) {
+                throw FailureCode.GROUP_EXISTS.failure("group " + group + " exists, but " + health.reason());
+            }
+        });
+    }
+
+    /** Creates and starts a replica that asks the known members to add it, unless one runs. */
+    public CompletableFuture<Void> join(GroupId group, List<Endpoint> known, OtherHosts others) {
+        List<NodeId> ids = GroupRules.ids(known);
+        List<NodeId> asked = GroupRules.except(ids, List.of(host.id()));
+        if (asked.isEmpty()) {
+            throw FailureCode.INVALID.failure("host " + host.id() + " cannot join itself: name a member of the group");
+        }
+        CompletableFuture<?> check = GroupRules.find(group, host.isStored(group) ? List.of() : asked, others)
+                .thenAccept(found -> GroupRules.requireJoinable(group, found));
+        return workers.run(group, check, () -> {
+            if (host.node(group).isEmpty()) {
+                host.group(group).join(known.toArray(Endpoint[]::new)).start();
+            }
+        });
+    }
+
+    /** Starts a replica that has failed, or does not run. */
+    public CompletableFuture<Void> start(GroupId group) {
+        return workers.run(group, () -> {
+            requireStored(group);
+            host.node(group).filter(node -> !node.health().isLive()).ifPresent(RaftNode::close);
+            if (host.node(group).isEmpty()) {
+                host.group(group).start();
+            }
+        });
+    }
+
+    /** Deletes a replica. The members of its group stay. */
+    public CompletableFuture<Void> remove(GroupId group) {
+        return workers.run(group, () -> {
+            requireStored(group);
+            host.remove(group);
+            onChange.run();
+        });
+    }
+
+    /** Moves a replica, or waits for the move that runs. */
+    public synchronized CompletableFuture<Void> move(GroupId group, Endpoint target) {
+        Move running = moves.get(group);
+        if (running != null && !running.result().isDone()) {
+            if (!running.target().equals(target.id())) {
+                throw FailureCode.CONFLICT.failure("group " + group + " is moving to " + running.target());
+            }
+            return running.result().copy();
+        }
+        if (host.node(group).isEmpty()) {
+            throw absent(host, group);
+        }
+        Move move = new Move(target.id(), placed(host.move(group, target)));
+        moves.put(group, move);
+        var unused = move.result().thenRun(() -> moves.remove(group, move));
+        return move.result().copy();
+    }
+
+    /** Moves all replicas, or waits for the drain that runs. */
+    public synchronized CompletableFuture<Void> drain(Collection<Endpoint> targets) {
+        CompletableFuture<Void> running = drain;
+        if (running == null || running.isDone()) {
+            running = placed(host.drain(targets, progress -> onChange.run()));
+            drain = running;
+        }
+        return running.copy();
+    }
+
+    /** A request that the host finds invalid at this stage does not fit the members, or the target. */
+    private CompletableFuture<Void> placed(CompletableFuture<Void> change) {
+        return change.whenComplete((done, failure) -> onChange.run())
+                .exceptionallyCompose(failure -> failedFuture(
+                        FailureCode.cause(failure) instanceof InvalidRequestException
+                                ? FailureCode.CONFLICT.failure(FailureCode.reason(failure))
+                                : failure));
+    }
+
+    public Optional<Move> lastMove(GroupId group) {
+        return Optional.ofNullable(moves.get(group));
+    }
+
+    public Optional<CompletableFuture<Void>> lastDrain() {
+        return Optional.ofNullable(drain);
+    }
+
+    /** The sorted members that a replica knows; none if it does not run, or has not begun. */
+    public List<NodeId> members(GroupId group) {
+        requireStored(group);
+        return host.node(group).stream()
+                .flatMap(node -> node.status().configuration().endpoints().stream())
+                .map(Endpoint::id)
+                .sorted()
+                .toList();
+    }
+
+    private void requireStored(GroupId group) {
+        if (!host.isStored(group)) {
+            throw noGroup(host.id(), group);
+        }
+    }
+
+    /** The refusal of a request for a group without a node. */
+    public static RaftException absent(RaftHost host, GroupId group) {
+        if (!host.isStored(group)) {
+            return noGroup(host.id(), group);
+        }
+        String cause = host.startFailure(group)
+                .map(failure -> ": it could not be started: " + FailureCode.reason(failure))
+                .orElse("");
+        return FailureCode.NOT_RUNNING.failure("group " + group + " does not run on host " + host.id() + cause
+                + "; start it with POST /groups/" + group + "/start, or 'raftkit group start'");
+    }
+
+    public static RaftException noGroup(NodeId host, GroupId group) {
+        return FailureCode.NO_GROUP.failure(
+                "host " + host + " has no group " + group + ": see GET /groups, or 'raftkit group list'");
+    }
+}

@@ -1,0 +1,139 @@
+package io.raftkit.client.admin;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.raftkit.Administration;
+import io.raftkit.RaftNode;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.RaftException;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Suffrage;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for changes of single members, and of the leader. A change of members completes with the index of the new
+ * configuration.
+ *
+ * @param view the status from which changes are derived
+ * @param catchUp completes when the view of a server that does not lead has all committed changes
+ * @param newIncarnations see {@link RaftNode#newIncarnation}
+ */
+public record MemberChanges(
+        Administration administration,
+        Supplier<NodeStatus> view,
+        Supplier<CompletableFuture<Long>> catchUp,
+        Function<NodeId, Optional<Incarnation>> newIncarnations) {
+    /** The changes through a node, which forwards them to the leader. */
+    public static MemberChanges at(RaftNode node) {
+        return new MemberChanges(node.administration(), node::status, node::readIndex, node::newIncarnation);
+    }
+
+    /** Whether two texts name one address. Looks no name up; an empty host and {@code localhost} are loopback. */
+    public static boolean isSameAddress(String one, String other) {
+        return normal(one).equals(normal(other));
+    }
+
+    private static String normal(String address) {
+        return address.toLowerCase(Locale.ROOT).replaceFirst("^(localhost)?:(?=[0-9]+$)", "127.0.0.1:");
+    }
+
+    /** Adds a member whose id and address are both free. */
+    public CompletableFuture<Long> add(Member wanted) {
+        return change(status -> {
+            for (Endpoint member : status.configuration().endpoints()) {
+                if (member.id().equals(wanted.id()) || isSameAddress(member.address(), wanted.address())) {
+                    throw FailureCode.MEMBER_EXISTS.failure("node "
+                            + (member.equals(wanted.endpoint()) ? member.id() : member) + " is already a member");
+                }
+            }
+            return status.configuration().with(wanted);
+        });
+    }
+
+    public CompletableFuture<Long> remove(NodeId id) {
+        return change(status -> {
+            if (!status.configuration().concerns(id)) {
+                throw noMember(id);
+            }
+            return status.configuration().without(id);
+        });
+    }
+
+    /** The member starts as a learner, because its votes and acknowledged entries are lost with its data. */
+    public CompletableFuture<Long> readmit(NodeId id) {
+        return change(status -> {
+            if (!status.isLeader()) { // only the leader has seen the new incarnation
+                throw new NotLeaderException(status.id(), status.leader());
+            }
+            Member member = status.configuration().member(id).orElseThrow(() -> noMember(id));
+            Incarnation now = newIncarnations.apply(id).orElse(null);
+            if (now == null) {
+                throw FailureCode.NOT_LOST.failure("this leader has not seen node " + id
+                        + " without its data: start that node, and try again in a few seconds");
+            }
+            if (member.incarnation().equals(now)) {
+                throw FailureCode.NOT_LOST.failure("node " + id + " was re-added before");
+            }
+            Suffrage suffrage = member.isVoter() ? Suffrage.LEARNER : member.suffrage();
+            return status.configuration().with(member.with(now).with(suffrage));
+        });
+    }
+
+    /** Transfers leadership; without a target, to the most suitable voter. */
+    public CompletableFuture<Void> transfer(@Nullable NodeId target) {
+        NodeStatus status = view.get();
+        if (status.leader() == null) {
+            return failedFuture(new NotLeaderException(status.id(), null));
+        }
+        return target == null ? administration.transferLeadership() : administration.transferLeadership(target);
+    }
+
+    private static RaftException noMember(NodeId id) {
+        return FailureCode.NO_MEMBER.failure("node " + id + " is not a member");
+    }
+
+    private CompletableFuture<Long> change(Function<NodeStatus, Configuration> rule) {
+        return latest().thenCompose(status -> {
+            if (status.leader() == null) {
+                throw new NotLeaderException(status.id(), null);
+            }
+            return administration
+                    .changeMembership(rule.apply(status), status.configurationIndex())
+                    .exceptionallyCompose(failure -> failedFuture(explained(status, failure)));
+        });
+    }
+
+    private CompletableFuture<NodeStatus> latest() {
+        NodeStatus status = view.get();
+        if (status.leader() == null || status.isLeader()) {
+            return completedFuture(status);
+        }
+        return catchUp.get()
+                .exceptionally(failure -> 0L) // the leader refuses a change of outdated members
+                .completeOnTimeout(0L, 1, TimeUnit.SECONDS)
+                .thenApply(index -> view.get());
+    }
+
+    /** This node may have stopped waiting for a leader that still leads, and has begun to change the members. */
+    private Throwable explained(NodeStatus before, Throwable failure) {
+        NodeStatus now = view.get();
+        boolean isUnderWay = FailureCode.cause(failure) instanceof OutcomeUnknownException
+                && !before.isLeader()
+                && now.term() == before.term()
+                && now.configurationIndex() > before.configurationIndex();
+        return isUnderWay ? FailureCode.UNDER_WAY.failure("the change is not complete yet, and continues") : failure;
+    }
+}

@@ -1,0 +1,31 @@
+package io.raftkit.client.admin;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks other hosts about a group, with the token of the administrator whose request is being served. */
+public interface OtherHosts {
+    /** For a host that can ask no other. */
+    OtherHosts NONE = new OtherHosts() {
+        @Override
+        public Set<NodeId> known() {
+            return Set.of();
+        }
+
+        @Override
+        public CompletableFuture<List<NodeId>> members(NodeId host, GroupId group) {
+            return failedFuture(FailureCode.NO_ADDRESS.failure("the address of host " + host + " is not known"));
+        }
+    };
+
+    /** The hosts whose address is known. */
+    Set<NodeId> known();
+
+    /** The members that a host's replica knows. Fails with {@link FailureCode#NO_GROUP} if the host has none. */
+    CompletableFuture<List<NodeId>> members(NodeId host, GroupId group);
+}

@@ -1,0 +1,70 @@
+package io.raftkit.server.routes;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.raftkit.client.admin.FailureCode;
+import io.raftkit.model.Bytes;
+import io.raftkit.server.http.HttpResponse;
+import io.raftkit.server.setup.ErrorText;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The failures of operations as HTTP responses with their {@link FailureCode}, and back. */
+public final class CodedResponses {
+    private CodedResponses() {}
+
+    public static int status(FailureCode code) {
+        return switch (code) {
+            case UNDER_WAY -> HttpResponse.ACCEPTED;
+            case INVALID -> HttpResponse.BAD_REQUEST;
+            case NOT_ALLOWED -> HttpResponse.FORBIDDEN;
+            case NO_GROUP, NO_MEMBER, GROUP_NEEDED -> HttpResponse.NOT_FOUND;
+            case GROUP_EXISTS, MEMBER_EXISTS, NOT_LOST, CONFLICT -> HttpResponse.CONFLICT;
+            case NOT_RESTORED -> HttpResponse.UNPROCESSABLE;
+            case FAILED -> HttpResponse.FAILED;
+            case UNSUPPORTED -> HttpResponse.NOT_IMPLEMENTED;
+            case NOT_RUNNING, NO_ADDRESS, UNAVAILABLE -> HttpResponse.UNAVAILABLE;
+        };
+    }
+
+    public static HttpResponse of(FailureCode code, String line) {
+        return HttpResponse.problem(status(code), line).with(FailureCode.HEADER, code.label());
+    }
+
+    /** The response to an operation of a host. Whatever has failed, the host says what was done and how to go on. */
+    public static HttpResponse of(Throwable failure) {
+        FailureCode code = FailureCode.of(failure);
+        return code == FailureCode.FAILED
+                ? Failures.response(failure).with(FailureCode.HEADER, code.label())
+                : of(code, ErrorText.of(FailureCode.cause(failure)));
+    }
+
+    /** The response to a change of members or leader. */
+    static HttpResponse ofChange(Throwable failure) {
+        return FailureCode.given(failure).isPresent()
+                ? of(failure)
+                : Failures.ofChange(failure)
+                        .with(FailureCode.HEADER, FailureCode.of(failure).label());
+    }
+
+    /** Calls an operation of a host, and answers whatever it throws or fails with. */
+    public static CompletableFuture<HttpResponse> answered(Supplier<CompletableFuture<HttpResponse>> operation) {
+        return completedFuture(operation).thenCompose(Supplier::get).exceptionally(CodedResponses::of);
+    }
+
+    /** The body of another host's answer about a group, or its failure. A host before 0.4.0 sends only a status. */
+    public static Bytes bodyOf(HttpResponse answer) {
+        if (answer.status() / 100 == 2) {
+            return answer.body();
+        }
+        FailureCode ofStatus = switch (answer.status()) {
+            case HttpResponse.UNAUTHORIZED, HttpResponse.FORBIDDEN -> FailureCode.NOT_ALLOWED;
+            case HttpResponse.NOT_FOUND -> FailureCode.NO_GROUP;
+            case HttpResponse.CONFLICT -> FailureCode.CONFLICT;
+            default -> answer.status() / 100 == 4 ? FailureCode.INVALID : FailureCode.UNAVAILABLE;
+        };
+        throw FailureCode.parse(answer.headers().getOrDefault(FailureCode.HEADER, ""))
+                .orElse(ofStatus)
+                .failure(answer.body().toUtf8().strip());
+    }
+}
