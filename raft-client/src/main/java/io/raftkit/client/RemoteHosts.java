@@ -16,6 +16,7 @@ import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.HostReports;
 import io.raftkit.client.protocol.Requests;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.RaftException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;

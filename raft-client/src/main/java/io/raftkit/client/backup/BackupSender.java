@@ -25,7 +25,7 @@ public final class BackupSender implements AutoCloseable {
     /** The snapshot is being written. Tells the receiver that the server is alive. */
     static final byte WAITING = 0;
 
-    /** The content is {@link Snapshot#encode}. */
+    /** The content is {@code Snapshot.encode}. */
     static final byte DESCRIPTION = 1;
 
     /** The content is the next part of the state. */
