@@ -666,6 +666,29 @@
       </properties>
     </profile>
     <profile>
+      <!-- A test that is named on the command line runs, whatever its tier. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded>nothing</test.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-test</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded>nothing</test.excluded>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only the tests that need the builds of the releases. Run it by .ci/run releases, which makes those. -->
       <id>releases</id>
       <properties>
@@ -691,29 +714,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- A test that is named on the command line runs, whatever its tier. -->
-      <id>named-test</id>
-      <activation>
-        <property>
-          <name>test</name>
-        </property>
-      </activation>
-      <properties>
-        <test.excluded>nothing</test.excluded>
-      </properties>
-    </profile>
-    <profile>
-      <id>named-integration-test</id>
-      <activation>
-        <property>
-          <name>it.test</name>
-        </property>
-      </activation>
-      <properties>
-        <test.excluded>nothing</test.excluded>
-      </properties>
     </profile>
     <profile>
       <!-- For Maven Central: docs/RELEASING.md. -->
