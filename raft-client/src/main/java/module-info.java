@@ -11,6 +11,8 @@ module io.raftkit.client {
     requires org.slf4j;
 
     exports io.raftkit.client;
+    exports io.raftkit.client.access to
+            io.raftkit.server;
     exports io.raftkit.client.admin to
             io.raftkit.cli,
             io.raftkit.server;

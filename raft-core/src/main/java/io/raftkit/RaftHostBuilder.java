@@ -17,9 +17,13 @@ import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.Transport;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +40,7 @@ public final class RaftHostBuilder {
     private @Nullable BiFunction<GroupId, Incarnation, SnapshotStore> snapshots;
     private @Nullable Transport transport;
     private RaftConfig config = RaftConfig.DEFAULTS;
-    private HostLimits limits = HostLimits.DEFAULTS;
+    private @Nullable HostLimits limits;
     private @Nullable Consumer<GroupBuilder> groups;
     private @Nullable EventLoops loops;
     private @Nullable RandomGenerator random;
@@ -141,8 +145,12 @@ public final class RaftHostBuilder {
      */
     public RaftHost start() {
         Endpoint self = new Endpoint(required(id, "id"), required(address, "address"));
-        HostSettings settings =
-                new HostSettings(deployment, self, config, limits, random == null ? new SecureRandom() : random);
+        HostSettings settings = new HostSettings(
+                deployment,
+                self,
+                config,
+                Objects.requireNonNullElse(limits, HostLimits.DEFAULTS),
+                random == null ? new SecureRandom() : random);
         Transport network = new CompatibleTransport(required(transport, "transport"));
         HostDirectory files = directory == null ? null : new HostDirectory(directory);
         BiFunction<GroupId, Incarnation, SnapshotStore> stores = snapshotStores(files);
@@ -158,6 +166,23 @@ public final class RaftHostBuilder {
             return files.snapshotStores();
         }
         return log instanceof MemorySharedLog memory ? (group, incarnation) -> memory.snapshots(group) : null;
+    }
+
+    /** The required or replaceable parts that are set, such as {@code log}: for code that completes this builder. */
+    public List<String> givenParts() {
+        return Stream.of(
+                        Map.entry("id", id != null),
+                        Map.entry("address", address != null),
+                        Map.entry("deployment", !deployment.equals(GroupId.DEFAULT)),
+                        Map.entry("directory", directory != null),
+                        Map.entry("log", log != null),
+                        Map.entry("transport", transport != null),
+                        Map.entry("groups", groups != null),
+                        Map.entry("config", !config.equals(RaftConfig.DEFAULTS)),
+                        Map.entry("limits", limits != null))
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static <T> T required(@Nullable T value, String name) {

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -283,6 +284,22 @@ public final class RaftNodeBuilder {
     private SnapshotSchedule defaultSchedule(ApplicationState application, LogStore logStore) {
         boolean isUseless = application.isOnDisk() || (snapshots == null && logStore.isDurable());
         return isUseless ? SnapshotSchedule.of(since -> false) : SnapshotSchedule.of(config, logStore.isDurable());
+    }
+
+    /** The required or replaceable parts that are set, such as {@code log}: for code that completes this builder. */
+    public List<String> givenParts() {
+        return Stream.of(
+                        Map.entry("id", id != null),
+                        Map.entry("members", !members.isEmpty()),
+                        Map.entry("stateMachine", stateMachine != null),
+                        Map.entry("log", log != null),
+                        Map.entry("snapshots", snapshots != null),
+                        Map.entry("transport", transport != null),
+                        Map.entry("config", !config.equals(RaftConfig.DEFAULTS)),
+                        Map.entry("admission", !admission.equals(Admission.ANY)))
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static <T> T required(@Nullable T value, String name) {

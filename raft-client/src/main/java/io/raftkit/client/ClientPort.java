@@ -12,6 +12,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.client.access.AccessPolicy;
 import io.raftkit.client.port.ClientAuthorizer;
 import io.raftkit.client.port.EventRequestQuota;
 import io.raftkit.client.port.HostTarget;
@@ -77,7 +78,9 @@ public final class ClientPort implements AutoCloseable {
         this.options = options;
         this.log = new TransportLog(server.id() + " and its clients");
         this.authorizer = new ClientAuthorizer(
-                server.id(), options.tokens(), options.tls() == null && !options.isPlainTextAllowed(), log);
+                server.id(),
+                AccessPolicy.ofPort(server.id(), options.acceptedTokens().orElse(null)),
+                options.tls() == null && !options.isPlainTextAllowed());
         this.security = options.tls() == null
                 ? new PlainText(options.isPlainTextAllowed())
                 : options.tls().secure(server.id(), Limits.HANDSHAKE_TIMEOUT); // first, because it can fail

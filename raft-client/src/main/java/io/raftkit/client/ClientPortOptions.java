@@ -5,6 +5,7 @@ import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.TlsOptions;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -139,9 +140,9 @@ public final class ClientPortOptions {
         return maxConnections;
     }
 
-    @Nullable
-    Supplier<AcceptedTokens> tokens() {
-        return tokens;
+    /** The tokens that were set, for a server that protects its other ports with them too. */
+    public Optional<Supplier<AcceptedTokens>> acceptedTokens() {
+        return Optional.ofNullable(tokens);
     }
 
     @Nullable

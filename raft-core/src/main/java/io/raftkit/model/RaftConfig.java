@@ -71,7 +71,11 @@ public record RaftConfig(
     private static final int SMALLEST_BATCH = 64;
 
     public RaftConfig {
-        require(heartbeatInterval.toNanos() > 0, "heartbeatInterval", heartbeatInterval, "more than zero");
+        require(
+                heartbeatInterval.compareTo(Duration.ZERO) > 0,
+                "heartbeatInterval",
+                heartbeatInterval,
+                "more than zero");
         require(
                 electionTimeout.compareTo(heartbeatInterval.multipliedBy(3)) >= 0,
                 "electionTimeout",

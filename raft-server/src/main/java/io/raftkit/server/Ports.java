@@ -4,20 +4,28 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.client.ClientPort;
 import io.raftkit.error.TransportException;
+import io.raftkit.model.NodeId;
 import io.raftkit.server.engine.HttpApi;
 import io.raftkit.server.engine.HttpRules;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
-import io.raftkit.server.routes.AccessTokens;
 import io.raftkit.server.routes.Health;
+import io.raftkit.server.routes.HttpAuthorizer;
+import io.raftkit.server.routes.OtherServers;
 import io.raftkit.server.routes.ServerMetrics;
 import io.raftkit.server.routes.ServerRoutes;
+import io.raftkit.server.settings.ServerSpec;
+import io.raftkit.server.settings.Settings;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
+import io.raftkit.transport.netty.NettyTransport;
+import io.raftkit.transport.netty.TlsOptions;
+import io.raftkit.transport.netty.tls.TlsSecurity;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +39,10 @@ final class Ports implements AutoCloseable {
     /** Where the application's own web server listens is unknown. */
     private static final HostPort ANYWHERE = new HostPort("0.0.0.0", 0);
 
-    private final RaftServerBuilder settings;
+    private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(10);
+    private static final String MOUNTED = "the application's web server";
+
+    private final ServerSpec spec;
     private final ServerPlan plan;
     private final Security security;
     private final Served served;
@@ -39,6 +50,7 @@ final class Ports implements AutoCloseable {
     // Guarded by this object.
     private @Nullable ClientPort clients;
     private @Nullable HttpApi http;
+    private @Nullable TlsSecurity https;
     private @Nullable ServerMetrics metrics;
     private @Nullable HostPort clientAddress;
     private @Nullable HostPort httpAddress;
@@ -48,20 +60,22 @@ final class Ports implements AutoCloseable {
     /** Null while the server is not running, or has no port for requests. */
     private volatile @Nullable RequestHandler routes;
 
-    Ports(RaftServerBuilder settings, ServerPlan plan, Security security, Served served) {
-        this.settings = settings;
-        this.plan = plan;
+    Ports(ServerSpec spec, Security security, Served served) {
+        this.spec = spec;
+        this.plan = spec.plan();
         this.security = security;
         this.served = served;
     }
 
     /** Finds a port in use before the data is opened; the ports themselves are opened only afterwards. */
-    static void requireFree(RaftServerBuilder settings, ServerPlan plan) {
+    static void requireFree(ServerSpec spec) {
+        ServerPlan plan = spec.plan();
+        HostPort listen = spec.network().listen();
         Map<String, @Nullable HostPort> wanted = new LinkedHashMap<>();
-        if (settings.transport == null && !settings.isInMemory) {
+        if (spec.network().tcp() != null) {
             wanted.put(
-                    settings.listen == null ? "addr" : "listen",
-                    settings.listen == null ? plan.self().address() : settings.listen);
+                    listen == null ? "addr" : "listen",
+                    listen == null ? plan.self().address() : listen);
         }
         wanted.put("http", plan.self().http());
         wanted.put("clients", plan.self().clients());
@@ -71,22 +85,23 @@ final class Ports implements AutoCloseable {
                     probe.setReuseAddress(true);
                     probe.bind(Addresses.resolve(address));
                 } catch (IOException e) {
-                    throw new TransportException(settings.refusals().worded(plan.cannotListen(field, address, e)), e);
+                    throw new TransportException(
+                            plan.cannotListen(field, address, e).in(spec.spelling()), e);
                 }
             }
         });
-    }
-
-    ServerPlan plan() {
-        return plan;
     }
 
     /** Opens the ports of a node or host that has started. */
     synchronized void open() {
         HostPort forClients = plan.self().clients();
         HostPort forHttp = plan.self().http();
+        TlsOptions tls = spec.security().peers().tls();
+        if (tls != null && spec.security().has(Settings.HTTPS)) {
+            https = (TlsSecurity) tls.secure(spec.id(), HANDSHAKE_LIMIT);
+        }
         isOpen = true;
-        if (settings.metrics != null) {
+        if (spec.application().metrics() != null) {
             measure();
         }
         if (isMounted) {
@@ -99,9 +114,10 @@ final class Ports implements AutoCloseable {
         if (forHttp != null) {
             RequestHandler handler = assembleRoutes();
             try {
-                http = HttpApi.bind(forHttp);
+                http = HttpApi.bind(forHttp, https);
             } catch (IOException e) {
-                throw new TransportException(settings.refusals().worded(plan.cannotListen("http", forHttp, e)), e);
+                throw new TransportException(
+                        plan.cannotListen("http", forHttp, e).in(spec.spelling()), e);
             }
             httpAddress = new HostPort(forHttp.host(), http.port());
             http.serve(handler, security.accessAt(forHttp), served::probe);
@@ -110,7 +126,7 @@ final class Ports implements AutoCloseable {
 
     private synchronized ServerMetrics measure() {
         if (metrics == null) {
-            metrics = served.measure(settings.metrics);
+            metrics = served.measure(spec.application().metrics());
         }
         return metrics;
     }
@@ -120,9 +136,15 @@ final class Ports implements AutoCloseable {
         if (present != null) {
             return present;
         }
-        present = served.routes(measure());
+        OtherServers others = new OtherServers(plan, this::advertisedBy, https == null ? null : https.httpsTrust());
+        present = served.routes(measure(), others);
         routes = present;
         return present;
+    }
+
+    /** The HTTP address that another server has advertised, if it is connected. */
+    private Optional<String> advertisedBy(NodeId server) {
+        return served.transport() instanceof NettyTransport netty ? netty.clientAddress(server) : Optional.empty();
     }
 
     /** The routes with the checks that {@link HttpApi} makes for its own. */
@@ -131,7 +153,7 @@ final class Ports implements AutoCloseable {
         if (isOpen) {
             assembleRoutes();
         }
-        AccessTokens tokens = security.accessAt(ANYWHERE);
+        HttpAuthorizer authorizer = security.accessAt(ANYWHERE);
         return HttpRules.around(new RequestHandler() {
             @Override
             public CompletableFuture<HttpResponse> route(HttpRequest request) {
@@ -142,12 +164,13 @@ final class Ports implements AutoCloseable {
                 if (request.rawPath().startsWith(Health.PATHS)) {
                     return served.probe(request.rawPath());
                 }
-                return tokens.refusal(request)
+                return authorizer
+                        .refusal(request, MOUNTED)
                         .or(() -> request.body().length() > running.maxValueBytes()
                                 ? Optional.of(running.tooLarge())
                                 : Optional.empty())
                         .map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> running.route(request));
+                        .orElseGet(() -> authorizer.route(running, request, MOUNTED));
             }
 
             @Override
@@ -180,6 +203,7 @@ final class Ports implements AutoCloseable {
         List<Runnable> steps = new ArrayList<>();
         synchronized (this) { // not held while the event loops end, which may run the application's routes
             Optional.ofNullable(http).ifPresent(open -> steps.add(open::close));
+            Optional.ofNullable(https).ifPresent(open -> steps.add(open::close));
             Optional.ofNullable(clients).ifPresent(open -> steps.add(open::close));
             Optional.ofNullable(metrics).ifPresent(open -> steps.add(open::close));
         }

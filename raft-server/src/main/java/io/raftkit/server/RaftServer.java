@@ -5,7 +5,8 @@ import io.raftkit.RaftNode;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.server.http.RequestHandler;
-import io.raftkit.server.setup.ServerPlan;
+import io.raftkit.server.settings.ApplicationSpec;
+import io.raftkit.server.settings.ServerSpec;
 import io.raftkit.transport.netty.HostPort;
 import java.time.Duration;
 import java.util.Optional;
@@ -46,8 +47,8 @@ public final class RaftServer implements AutoCloseable {
     private final Served served;
     private final Ports ports;
     private final ScheduledExecutorService timer;
-    private final Duration stopTimeout;
-    private final Refusals refusals;
+    private final ServerSpec spec;
+    private final Security security;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile @Nullable RuntimeException closingFailure;
 
@@ -56,18 +57,16 @@ public final class RaftServer implements AutoCloseable {
     private boolean isClosing;
 
     /** Checks the settings and the ports before it opens the directory, so that a refused start changes no data. */
-    RaftServer(RaftServerBuilder settings, Refusals refusals) {
-        ServerPlan plan = settings.plan();
-        Security security = new Security(settings, plan, refusals);
-        Ports.requireFree(settings, plan);
-        this.refusals = refusals;
-        this.stopTimeout = settings.stopTimeout;
-        this.timer = timer("raftkit-" + plan.self().id() + "-server");
-        this.served = settings.groups == null
-                ? ServedNode.open(settings, plan, security, timer)
-                : new ServedHost(settings, plan, security, timer);
-        this.ports = new Ports(settings, plan, security, served);
-        security.reloadOn(timer);
+    RaftServer(ServerSpec spec) {
+        this.spec = spec;
+        this.security = new Security(spec);
+        Ports.requireFree(spec);
+        this.timer = timer("raftkit-" + spec.id() + "-server");
+        this.served = spec.application().runs() instanceof ApplicationSpec.Groups groups
+                ? new ServedHost(spec, groups, security, timer)
+                : ServedNode.open(spec, security, timer);
+        this.ports = new Ports(spec, security, served);
+        spec.warnings().forEach(line -> LOG.warn("{}: {}", served.name(), line));
     }
 
     /** Creates a builder without settings. */
@@ -80,7 +79,7 @@ public final class RaftServer implements AutoCloseable {
         return new ScheduledThreadPoolExecutor(1, daemons(name), new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    static ThreadFactory daemons(String name) {
+    private static ThreadFactory daemons(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
@@ -107,7 +106,8 @@ public final class RaftServer implements AutoCloseable {
         }
         isStarted = true;
         try {
-            return refusals.translate(() -> {
+            return spec.spelling().refusingAs(IllegalArgumentException::new, () -> {
+                security.start(timer);
                 served.start();
                 ports.open();
                 return this;
@@ -162,7 +162,7 @@ public final class RaftServer implements AutoCloseable {
 
     /** The id of the node, and its address for other nodes. */
     public Endpoint endpoint() {
-        return ports.plan().self().endpoint();
+        return spec.plan().self().endpoint();
     }
 
     /** The address of the client port; empty if there is none, or before the start. */
@@ -177,7 +177,7 @@ public final class RaftServer implements AutoCloseable {
 
     /**
      * All routes of this server, for a web server of your own. Pass it paths without your prefix. Administration needs
-     * the administrators' token. Without a {@link RaftServerBuilder#clientTokenFile}, all other routes are open to
+     * the administrators' token. Without tokens for clients, all other routes are open to
      * every client of your web server, under any host name. It answers 503 unless the server is running.
      *
      * <p>Send the {@code body()} of an answer, and then the parts of its {@code rest()} if there is one. The live page
@@ -260,7 +260,7 @@ public final class RaftServer implements AutoCloseable {
             CompletableFuture<Void> answered = ports.drain();
             if (!answered.isDone()) {
                 served.handOver();
-                awaitAtMost(answered, stopTimeout);
+                awaitAtMost(answered, spec.network().stopTimeout());
             }
             try {
                 served.stop();

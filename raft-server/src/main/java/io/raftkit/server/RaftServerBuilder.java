@@ -7,29 +7,22 @@ import io.raftkit.RaftHostBuilder;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.client.ClientPortOptions;
-import io.raftkit.model.Endpoint;
-import io.raftkit.model.GroupId;
-import io.raftkit.model.HostLimits;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
-import io.raftkit.model.Suffrage;
 import io.raftkit.server.http.RequestHandler;
-import io.raftkit.server.setup.Addresses;
-import io.raftkit.server.setup.ServerPlan;
-import io.raftkit.snapshot.SnapshotCompression;
+import io.raftkit.server.settings.GivenSettings;
+import io.raftkit.server.settings.ServerSpec;
+import io.raftkit.server.settings.Setting;
+import io.raftkit.server.settings.Settings;
+import io.raftkit.server.settings.TextSources;
+import io.raftkit.server.setup.Spelling;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
-import io.raftkit.storage.mapdb.MapDbOptions;
-import io.raftkit.transport.netty.HostPort;
-import io.raftkit.transport.netty.NettyOptions;
 import io.raftkit.transport.netty.TlsOptions;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Consumer;
@@ -41,129 +34,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds one {@link RaftServer}. Required: the state machine or {@link #groups}, the id, the members and the
  * directory. The client port and HTTP are off unless they have an address. Of two calls that concern one setting, the
- * later one counts.
+ * later one counts. A setting that has no effect is logged as a warning.
  *
- * <p>An address without a host, such as {@code :7100}, is on loopback. A server talks to other hosts only with {@link
+ * <p>An address without a host, such as {@code :7100}, is on loopback. A server talks to other machines only with {@link
  * #tls} or {@link #plainText}, and serves them HTTP only with {@link #clientTokenFile} or if they are declared trusted.
  */
 public final class RaftServerBuilder {
-    static final int KEEP = 2;
-
-    @Nullable
-    NodeId id;
-
-    List<Endpoint> members = List.of();
-
-    @Nullable
-    Path clusterFile;
-
-    List<String> join = List.of();
-    Suffrage joinAs = Suffrage.LEARNER;
-
-    @Nullable
-    HostPort address;
-
-    @Nullable
-    HostPort listen;
-
-    @Nullable
-    HostPort http;
-
-    boolean isHttpOff;
-
-    @Nullable
-    HostPort clients;
-
-    UnaryOperator<ClientPortOptions> clientOptions = UnaryOperator.identity();
-    Duration stopTimeout = Duration.ofSeconds(10);
-
-    @Nullable
-    Path directory;
-
-    boolean isInMemory;
-    boolean allowsForeignFiles;
-    String formerMachine = "";
-    MapDbOptions logOptions = MapDbOptions.defaults();
-    int keep = KEEP;
-    SnapshotCompression compression = SnapshotCompression.NONE;
-
-    @Nullable
-    StateMachine stateMachine;
-
-    @Nullable
-    Function<Path, ? extends StateMachine> stateOnDisk;
-
-    @Nullable
-    LogStore log;
-
-    @Nullable
-    SnapshotStore snapshots;
-
-    @Nullable
-    Transport transport;
-
-    @Nullable
-    Admission admission;
-
-    @Nullable
-    MeterRegistry metrics;
-
-    @Nullable
-    Function<RaftNode, RequestHandler> routes;
-
-    @Nullable
-    Consumer<GroupBuilder> groups;
-
-    @Nullable
-    Function<RaftHost, RequestHandler> hostRoutes;
-
-    GroupId group = GroupId.DEFAULT;
-    Consumer<GroupBuilder> ofEachGroup = builder -> {};
-    Consumer<RaftHostBuilder> host = builder -> {};
-    final HostLimits.Builder limits = HostLimits.builder();
-    boolean hasNodeSettings;
-    boolean hasHostSettings;
-
-    RaftConfig.Builder config = RaftConfig.builder();
-    final NettyOptions.Builder network = NettyOptions.builder();
-    final RaftNodeBuilder node = RaftNode.builder();
-    final List<NodeListener> listeners = new ArrayList<>();
-
-    @Nullable
-    TlsOptions tls;
-
-    final TlsFiles tlsFiles = new TlsFiles();
-    boolean isPlainText;
-    boolean isHttpOpen;
-    boolean openAdmin;
-    boolean openJoin;
-    boolean isAnnouncedOnly;
-
-    @Nullable
-    Path adminTokenFile;
-
-    @Nullable
-    Path clientTokenFile;
-
-    @Nullable
-    Path joinTokenFile;
-
-    private boolean hasCommandLine;
+    private final GivenSettings given = new GivenSettings();
+    private @Nullable Spelling spelling;
     private boolean isBuilt;
 
     RaftServerBuilder() {}
 
     /** The id of this node. */
     public RaftServerBuilder id(String value) {
-        id = NodeId.of(value);
-        return this;
+        return parsed(Settings.ID, value);
     }
 
     /** The first members of the cluster, this node included, as {@code id=host:port}; the same on each. */
     public RaftServerBuilder members(String... endpoints) {
-        members = Stream.of(endpoints).map(Endpoint::parse).toList();
-        clusterFile = null;
-        return this;
+        return with(Settings.MEMBERS, Settings.endpoints(endpoints));
     }
 
     /**
@@ -171,9 +61,7 @@ public final class RaftServerBuilder {
      * "clients": "host1:7100", "http": ":8000"}, ...}}.
      */
     public RaftServerBuilder clusterFile(Path file) {
-        clusterFile = file;
-        members = List.of();
-        return this;
+        return with(Settings.CLUSTER_FILE, file);
     }
 
     /**
@@ -183,20 +71,17 @@ public final class RaftServerBuilder {
      * @param known members of that cluster as {@code id=host:port}; one is enough
      */
     public RaftServerBuilder join(String... known) {
-        join = List.of(known);
-        return this;
+        return with(Settings.JOIN, List.of(known));
     }
 
     /** The address at which the other nodes reach a node that joins. */
     public RaftServerBuilder address(String value) {
-        address = Addresses.parse(value);
-        return this;
+        return parsed(Settings.ADDRESS, value);
     }
 
     /** Where to listen for other nodes, such as {@code 0.0.0.0:7000}; default the address of this member. */
     public RaftServerBuilder listen(String value) {
-        listen = Addresses.parse(value);
-        return this;
+        return parsed(Settings.LISTEN, value);
     }
 
     /**
@@ -205,8 +90,7 @@ public final class RaftServerBuilder {
      * directory of a node that was built without a server, with {@code log} and {@code snapshots}.
      */
     public RaftServerBuilder directory(Path value) {
-        directory = value;
-        return this;
+        return with(Settings.DIRECTORY, value);
     }
 
     /**
@@ -214,15 +98,20 @@ public final class RaftServerBuilder {
      * members and TLS, and opens only the client port and HTTP, if they are set.
      */
     public RaftServerBuilder inMemory() {
-        isInMemory = true;
-        return this;
+        return with(Settings.IN_MEMORY, true);
+    }
+
+    /**
+     * Names the application in its data directory, which a server with another name, or none, then refuses. Without a
+     * name, only the package of a lone node's state machine tells applications apart.
+     */
+    public RaftServerBuilder applicationName(String name) {
+        return parsed(Settings.APPLICATION_NAME, name);
     }
 
     /** The application. To combine several, see {@link io.raftkit.StateMachines}. */
     public RaftServerBuilder stateMachine(StateMachine value) {
-        stateMachine = value;
-        stateOnDisk = null;
-        return this;
+        return with(Settings.STATE_MACHINE, value);
     }
 
     /**
@@ -232,9 +121,7 @@ public final class RaftServerBuilder {
      *     AutoCloseable}, the server closes it after the node
      */
     public RaftServerBuilder stateOnDisk(Function<Path, ? extends StateMachine> open) {
-        stateOnDisk = open;
-        stateMachine = null;
-        return this;
+        return with(Settings.STATE_ON_DISK, open);
     }
 
     /**
@@ -246,61 +133,60 @@ public final class RaftServerBuilder {
      *     IllegalArgumentException} to refuse it. It may change the server's settings for that group
      */
     public RaftServerBuilder groups(Consumer<GroupBuilder> setup) {
-        groups = setup;
-        return this;
+        return with(Settings.GROUPS, setup);
     }
 
     /** Like {@link #node}, for a server with {@link #groups}: sets its limits, or another log, for instance. */
     public RaftServerBuilder host(Consumer<RaftHostBuilder> settings) {
-        host = host.andThen(settings);
-        hasHostSettings = true;
+        given.add(Settings.HOST, settings, Consumer::andThen);
         return this;
     }
 
     /** Replaces the log in the subdirectory {@code log}. With this and {@link #snapshots}, no directory is needed. */
     public RaftServerBuilder log(LogStore value) {
-        log = value;
-        return this;
+        return with(Settings.LOG, value);
     }
 
     /** Replaces the files in the subdirectory {@code snapshots}. */
     public RaftServerBuilder snapshots(SnapshotStore value) {
-        snapshots = value;
-        return this;
+        return with(Settings.SNAPSHOTS, value);
     }
 
     /** Replaces TCP between nodes. {@link #tls} and {@link #plainText} then concern only the clients. */
     public RaftServerBuilder transport(Transport value) {
-        transport = value;
-        return this;
+        return with(Settings.TRANSPORT, value);
     }
 
     /** Replaces the rules for joining that follow from the tokens. An added member may then connect at any time. */
     public RaftServerBuilder admission(Admission value) {
-        admission = value;
-        return this;
+        return with(Settings.ADMISSION, value);
     }
 
-    /** All limits and timeouts of the node; default {@link RaftConfig#DEFAULTS}. */
+    /**
+     * The limits and timeouts of the node; default {@link RaftConfig#DEFAULTS}. Where {@code value} has the default, a
+     * value that was {@linkplain #set set by name} stays.
+     */
     public RaftServerBuilder config(RaftConfig value) {
-        config = value.toBuilder();
+        given.config(value);
         return this;
     }
 
     /** Adds a listener for the events of the node. */
     public RaftServerBuilder listener(NodeListener value) {
-        listeners.add(value);
+        given.add(
+                Settings.LISTENER,
+                List.of(value),
+                (first, next) -> Stream.concat(first.stream(), next.stream()).toList());
         return this;
     }
 
     /**
-     * Sets what only the builder of a node has, such as its snapshot policy, event loops or application version. For
-     * all that this builder has too, this builder decides.
+     * Sets what only the builder of a node has, such as its snapshot policy, event loops or application version.
+     * Listeners are added to those of this builder. For its other parts, this builder decides, and logs a warning.
      */
     public RaftServerBuilder node(Consumer<RaftNodeBuilder> settings) {
-        settings.accept(node);
-        hasNodeSettings = true;
-        return this;
+        settings.accept(given.node());
+        return with(Settings.NODE, given.node());
     }
 
     /**
@@ -308,20 +194,20 @@ public final class RaftServerBuilder {
      * with HTTP has a Prometheus registry of its own, which also measures the JVM.
      */
     public RaftServerBuilder metrics(MeterRegistry registry) {
-        metrics = registry;
-        return this;
+        return with(Settings.METRICS, registry);
     }
 
     /** Serves {@code RaftClient}s and the command line at this address, with the server's TLS and tokens. */
     public RaftServerBuilder clients(String value) {
-        clients = Addresses.parseListening(value);
-        return this;
+        return parsed(Settings.CLIENTS, value);
     }
 
-    /** Changes the options of the client port, which the server derives from its TLS and tokens. */
+    /**
+     * Changes the options of the client port, which the server derives from its TLS. Tokens that you set here are
+     * added to those of the files, and protect HTTP and joining too.
+     */
     public RaftServerBuilder clientOptions(UnaryOperator<ClientPortOptions> change) {
-        UnaryOperator<ClientPortOptions> earlier = clientOptions;
-        clientOptions = options -> change.apply(earlier.apply(options));
+        given.changeClientOptions(change);
         return this;
     }
 
@@ -333,53 +219,44 @@ public final class RaftServerBuilder {
      * 30 s to send a request or to read an answer.
      */
     public RaftServerBuilder http(String value) {
-        isHttpOff = value.equals("off");
-        http = isHttpOff ? null : Addresses.parseListening(value);
-        return this;
+        return parsed(Settings.HTTP, value);
     }
 
     /**
-     * The application's routes, which answer all paths that the server does not have, and need the clients' token. On a
-     * host, each group has its own below {@code /groups/NAME}.
+     * The application's routes, which answer all paths that the server does not have, and need the role read for
+     * {@code GET}, and otherwise write. On a host, each group has its own below {@code /groups/NAME}.
      *
      * @param create gets the node once it has started
      */
     public RaftServerBuilder routes(Function<RaftNode, RequestHandler> create) {
-        routes = create;
-        return this;
+        return with(Settings.ROUTES, create);
     }
 
     /** Like {@link #routes}, for the paths of a host outside {@code /groups}, such as those with a key. */
     public RaftServerBuilder hostRoutes(Function<RaftHost, RequestHandler> create) {
-        hostRoutes = create;
-        return this;
+        return with(Settings.HOST_ROUTES, create);
     }
 
     /** Encrypts and authenticates the connections of nodes and of the client port. */
     public RaftServerBuilder tls(TlsOptions value) {
-        tls = value;
-        tlsFiles.clear();
-        return this;
+        return with(Settings.TLS, value);
     }
 
-    /** Declares every host of the network trusted: the server then needs neither TLS nor a token for clients. */
+    /** Declares every machine of the network trusted: the server then needs neither TLS nor a token for clients. */
     public RaftServerBuilder plainText() {
-        isPlainText = true;
-        return this;
+        return with(Settings.PLAIN_TEXT, true);
     }
 
     /**
      * The tokens that allow all requests, and joining. The file has one token a line, and is read again every second.
      */
     public RaftServerBuilder adminTokenFile(Path file) {
-        adminTokenFile = file;
-        return this;
+        return with(Settings.ADMIN_TOKEN_FILE, file);
     }
 
     /** The tokens that allow all requests except administration, in a file like {@link #adminTokenFile}. */
     public RaftServerBuilder clientTokenFile(Path file) {
-        clientTokenFile = file;
-        return this;
+        return with(Settings.CLIENT_TOKEN_FILE, file);
     }
 
     /**
@@ -389,7 +266,7 @@ public final class RaftServerBuilder {
      * @throws IllegalArgumentException if there is no such setting, or the value is malformed
      */
     public RaftServerBuilder set(String name, String value) {
-        ServerSettings.set(this, name, value);
+        TextSources.set(given, name, value);
         return this;
     }
 
@@ -397,7 +274,7 @@ public final class RaftServerBuilder {
      * Calls {@link #set} for each property that begins with {@code raftkit.}, such as {@code raftkit.electionTimeout}.
      */
     public RaftServerBuilder properties(Properties properties) {
-        ServerSettings.readProperties(this, properties);
+        TextSources.readProperties(given, properties);
         return this;
     }
 
@@ -406,14 +283,23 @@ public final class RaftServerBuilder {
      * RAFTKIT_ELECTION_TIMEOUT}. Unknown names are only logged, because Kubernetes sets some for each service.
      */
     public RaftServerBuilder environment() {
-        ServerSettings.readEnvironment(this, System.getenv());
+        TextSources.readEnvironment(given, System.getenv());
         return this;
     }
 
     /** Calls {@link #set} for each flag of a command line: {@code --id n1 --election-timeout=3s --plain-text}. */
     public RaftServerBuilder arguments(String... arguments) {
-        hasCommandLine = true;
-        ServerSettings.readArguments(this, List.of(arguments));
+        TextSources.readArguments(given, List.of(arguments));
+        return this;
+    }
+
+    /**
+     * For a program with its own format of configuration: how messages write the name of a setting.
+     *
+     * @param names turns a name such as {@code tlsCert} into what the user has to type
+     */
+    public RaftServerBuilder settingNames(UnaryOperator<String> names) {
+        spelling = names::apply;
         return this;
     }
 
@@ -428,8 +314,7 @@ public final class RaftServerBuilder {
         if (isBuilt) {
             throw new IllegalStateException("a builder builds one server only");
         }
-        Refusals refusals = refusals();
-        RaftServer server = refusals.translate(() -> new RaftServer(this, refusals));
+        RaftServer server = spelling().refusingAs(IllegalArgumentException::new, () -> new RaftServer(spec()));
         isBuilt = true;
         return server;
     }
@@ -439,12 +324,30 @@ public final class RaftServerBuilder {
         return build().start();
     }
 
-    Refusals refusals() {
-        return new Refusals(hasCommandLine);
+    /**
+     * The whole {@code main} method of a server: reads the {@link #arguments}, starts the server and {@linkplain
+     * RaftServer#await waits} until it is stopped. For {@code --help}, it prints the settings instead. If the start is
+     * refused, it prints the reason in one line and ends the JVM with exit code 1.
+     */
+    public void run(String... arguments) throws InterruptedException {
+        ServerMain.run(this, arguments);
     }
 
-    /** The members and addresses that follow from the settings. */
-    ServerPlan plan() {
-        return Plans.of(this);
+    ServerSpec spec() {
+        return ServerSpec.of(given, spelling());
+    }
+
+    private Spelling spelling() {
+        return spelling == null ? given.spelling() : spelling;
+    }
+
+    private <T> RaftServerBuilder with(Setting<T> setting, T value) {
+        given.put(setting, value);
+        return this;
+    }
+
+    private RaftServerBuilder parsed(Setting<?> setting, String text) {
+        given.parse(setting, text);
+        return this;
     }
 }

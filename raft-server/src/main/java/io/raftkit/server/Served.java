@@ -5,7 +5,9 @@ import io.raftkit.client.ClientPort;
 import io.raftkit.client.ClientPortOptions;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
+import io.raftkit.server.routes.OtherServers;
 import io.raftkit.server.routes.ServerMetrics;
+import io.raftkit.spi.Transport;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 sealed interface Served extends AutoCloseable permits ServedNode, ServedHost {
     /** Such as {@code node n1}. */
     String name();
+
+    Transport transport();
 
     /** Recovers the data, and listens for other nodes. The methods below that serve need this first. */
     void start();
@@ -24,7 +28,7 @@ sealed interface Served extends AutoCloseable permits ServedNode, ServedHost {
     ClientPort openClients(String address, ClientPortOptions options);
 
     /** All routes except the probes. Called once. */
-    RequestHandler routes(ServerMetrics metrics);
+    RequestHandler routes(ServerMetrics metrics, OtherServers others);
 
     /** Answers a request for a path below {@code /health/}. */
     CompletableFuture<HttpResponse> probe(String path);

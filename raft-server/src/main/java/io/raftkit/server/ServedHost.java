@@ -17,7 +17,6 @@ import io.raftkit.memory.MemorySharedLog;
 import io.raftkit.metrics.HostMetrics;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.server.groups.GroupRoutes;
 import io.raftkit.server.groups.HostHealth;
@@ -31,11 +30,11 @@ import io.raftkit.server.routes.NodeEvents;
 import io.raftkit.server.routes.NodeRoutes;
 import io.raftkit.server.routes.OtherServers;
 import io.raftkit.server.routes.ServerMetrics;
-import io.raftkit.server.setup.BadInputException;
+import io.raftkit.server.settings.ApplicationSpec;
+import io.raftkit.server.settings.ServerSpec;
+import io.raftkit.server.settings.StoreSpec;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.server.setup.ServerPlan;
-import io.raftkit.snapshot.FileSnapshotStore;
-import io.raftkit.snapshot.SnapshotCompression;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.Transport;
 import io.raftkit.storage.mapdb.MapDbSharedLog;
@@ -46,17 +45,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The host of a server, with its directory, log and transport. */
 final class ServedHost implements Served {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
+
     private record Running(RaftHost host, HostView view, HostHealth health, HostOperations operations) {}
 
-    private final RaftServerBuilder settings;
+    private final ServerSpec spec;
     private final ServerPlan plan;
     private final ScheduledExecutorService timer;
-    private final Consumer<GroupBuilder> application;
+    private final ApplicationSpec.Groups application;
     private final RaftConfig config;
     private final Transport transport;
     private final Admission admission;
@@ -70,44 +72,25 @@ final class ServedHost implements Served {
     private volatile boolean ownsTransport = true;
 
     /** Locks the directory. If that fails, nothing stays open. */
-    ServedHost(RaftServerBuilder settings, ServerPlan plan, Security security, ScheduledExecutorService timer) {
-        requireNothingOfALoneNode(settings);
-        NodeId id = plan.self().id();
-        this.settings = settings;
-        this.plan = plan;
+    ServedHost(ServerSpec spec, ApplicationSpec.Groups application, Security security, ScheduledExecutorService timer) {
+        this.spec = spec;
+        this.plan = spec.plan();
         this.timer = timer;
-        this.application = Objects.requireNonNull(settings.groups);
-        this.config = settings.config.build();
-        this.transport = ServedNode.transport(settings, plan.self(), security);
+        this.application = application;
+        this.config = spec.application().config();
+        this.transport = spec.network().transport();
         // A host that was removed from a group may join it again with a new replica. Leaders refuse the old one.
-        this.admission = settings.admission == null ? security.admission(host -> false) : settings.admission;
-        this.groups = new ServedGroups(id, settings.routes);
-        this.directory = settings.isInMemory ? null : directory(settings, id, application);
+        this.admission = security.admission(host -> false);
+        this.groups = new ServedGroups(spec.id(), spec.application().routes());
+        StoreSpec.Directory wanted = spec.stores().directory();
+        this.directory = wanted == null ? null : directory(spec, wanted, application.setup());
     }
 
-    private static void requireNothingOfALoneNode(RaftServerBuilder settings) {
-        if (settings.stateMachine != null || settings.stateOnDisk != null) {
-            throw new BadInputException(
-                    "a server has either groups(..) or one state machine: set that of each group in groups(..)");
-        }
-        if (settings.log != null || settings.snapshots != null || settings.hasNodeSettings) {
-            throw new BadInputException("log(..), snapshots(..) and node(..) are for one node:"
-                    + " on a host, set them in groups(..) or host(..)");
-        }
-    }
-
-    /** The groups may have any state machines, so the directory records the class that sets them up. */
-    private static ServerDirectory directory(RaftServerBuilder settings, NodeId id, Object application) {
-        Path path = settings.directory;
-        if (path == null) {
-            throw new BadInputException("host " + id + " needs --data to keep its log, or --in-memory for a test");
-        }
-        return settings.refusals().as(StorageException::new, () -> {
-            ServerDirectory opened = ServerDirectory.openForHost(path, id, settings.allowsForeignFiles);
+    private static ServerDirectory directory(ServerSpec spec, StoreSpec.Directory wanted, Object setup) {
+        return spec.spelling().refusingAs(StorageException::new, () -> {
+            ServerDirectory opened = ServerDirectory.openForHost(wanted.path(), spec.id(), wanted.allowsForeignFiles());
             try {
-                opened.claimFor(
-                        application.getClass().getName().replaceFirst("\\$\\$Lambda.*", ""), settings.formerMachine);
-                return opened;
+                return wanted.claim(opened, setup);
             } catch (RuntimeException e) {
                 opened.close();
                 throw e;
@@ -121,18 +104,17 @@ final class ServedHost implements Served {
     }
 
     @Override
+    public Transport transport() {
+        return transport;
+    }
+
+    @Override
     public void start() {
-        RaftHostBuilder builder = RaftHost.builder().limits(settings.limits.build());
-        if (directory == null) {
-            builder.log(new MemorySharedLog());
-        } else {
-            builder.directory(directory.path()).log(MapDbSharedLog.open(directory.log(), settings.logOptions));
-        }
-        settings.host.accept(builder);
+        RaftHostBuilder builder = withStoresAndLimits();
         ownsTransport = false;
         RaftHost host = builder.id(plan.self().id())
                 .address(plan.self().endpoint().address())
-                .deployment(settings.group.value())
+                .deployment(application.deployment().value())
                 .transport(transport)
                 .config(config)
                 .groups(this::setUp)
@@ -153,23 +135,39 @@ final class ServedHost implements Served {
         health.catchUpOn(timer);
     }
 
+    /** The application's parts replace those of the server. */
+    private RaftHostBuilder withStoresAndLimits() {
+        RaftHostBuilder builder = RaftHost.builder();
+        if (directory != null) {
+            builder.directory(directory.path());
+        }
+        application.host().accept(builder);
+        spec.warningsAbout(builder).forEach(line -> LOG.warn("{}: {}", name(), line));
+        if (!builder.givenParts().contains("log")) {
+            builder.log(
+                    directory == null
+                            ? new MemorySharedLog()
+                            : MapDbSharedLog.open(directory.log(), spec.stores().logOptions()));
+        }
+        return builder.givenParts().contains("limits") ? builder : builder.limits(application.limits());
+    }
+
     /** The server's settings come first, so that the application can change them for a group. */
     private void setUp(GroupBuilder group) {
         group.admission(admission);
-        settings.ofEachGroup.accept(group);
-        if (directory != null
-                && (settings.keep != RaftServerBuilder.KEEP || settings.compression != SnapshotCompression.NONE)) {
-            group.snapshots(path -> FileSnapshotStore.open(path, settings.keep, settings.compression)
-                    .ofReplica());
+        application.defaults().accept(group);
+        StoreSpec.SnapshotFiles files = spec.stores().snapshotFiles();
+        if (!files.equals(StoreSpec.SnapshotFiles.DEFAULTS)) {
+            group.snapshots(path -> files.open(path).ofReplica());
         }
-        application.accept(group);
+        application.setup().accept(group);
         GroupId name = group.id();
         NodeEvents events = groups.events(name);
-        if (settings.admission == null) {
+        if (spec.security().admission() == null) {
             events.announceTo(new Announcements(() -> administration(name), RaftServer.delays(timer)));
         }
         group.addListener(events);
-        settings.listeners.forEach(group::addListener);
+        spec.application().listeners().forEach(group::addListener);
     }
 
     private Optional<Administration> administration(GroupId group) {
@@ -209,16 +207,16 @@ final class ServedHost implements Served {
     }
 
     @Override
-    public RequestHandler routes(ServerMetrics meters) {
+    public RequestHandler routes(ServerMetrics meters, OtherServers others) {
         Running now = running();
-        OtherServers others = new OtherServers(plan, server -> ServedNode.httpAddressOf(server, transport));
-
-        NodeRoutes ofNodes = new NodeRoutes(config.electionTimeout(), settings.refusals()::worded);
+        NodeRoutes ofNodes = new NodeRoutes(config.electionTimeout(), spec.spelling());
         HostRoutes routes = new HostRoutes(
                 new HostRoutes.Parts(now.view(), now.health(), others, now.operations()),
                 new GroupRoutes(now.view(), groups, others, Objects.requireNonNull(metrics), ofNodes),
                 meters,
-                settings.hostRoutes == null ? HostRoutes.NONE : settings.hostRoutes.apply(now.host()));
+                application.routes() == null
+                        ? HostRoutes.NONE
+                        : application.routes().apply(now.host()));
         now.host().addListener(routes);
         return routes;
     }
@@ -273,7 +271,7 @@ final class ServedHost implements Served {
             stop();
         } finally {
             if (directory != null) {
-                settings.refusals().as(StorageException::new, () -> {
+                spec.spelling().refusingAs(StorageException::new, () -> {
                     directory.close();
                     return directory;
                 });

@@ -8,12 +8,10 @@ import io.raftkit.client.ClientPortOptions;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.StorageException;
 import io.raftkit.memory.MemoryLogStore;
-import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
@@ -24,24 +22,20 @@ import io.raftkit.server.routes.NodeRoutes;
 import io.raftkit.server.routes.OtherServers;
 import io.raftkit.server.routes.ServerMetrics;
 import io.raftkit.server.routes.ServerRoutes;
-import io.raftkit.server.setup.BadInputException;
-import io.raftkit.server.setup.ClusterNode;
+import io.raftkit.server.settings.ApplicationSpec;
+import io.raftkit.server.settings.ServerSpec;
+import io.raftkit.server.settings.StoreSpec;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.server.setup.FormerMembers;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.server.ui.LivePage;
 import io.raftkit.server.ui.ServerNodes;
-import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
 import io.raftkit.storage.mapdb.MapDbLogStore;
-import io.raftkit.transport.netty.HostPort;
-import io.raftkit.transport.netty.NettyOptions;
-import io.raftkit.transport.netty.NettyTransport;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,13 +44,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The node of a server, with its directory, stores and transport. */
 final class ServedNode implements Served {
-    private final RaftServerBuilder settings;
-    private final ServerPlan plan;
+    private final ServerSpec spec;
     private final Deque<AutoCloseable> opened;
     private final RaftConfig config;
     private final Transport transport;
@@ -66,27 +60,31 @@ final class ServedNode implements Served {
     /** Whether {@link #waitsForOthers} has ever seen all members connected. */
     private volatile boolean hasMetAll;
 
-    private ServedNode(RaftServerBuilder settings, ServerPlan plan, Security security, Deque<AutoCloseable> opened) {
-        this.settings = settings;
-        this.plan = plan;
+    private ServedNode(ServerSpec spec, Security security, Deque<AutoCloseable> opened) {
+        this.spec = spec;
         this.opened = opened;
-        config = settings.config.build();
-        transport = transport(settings, plan.self(), security);
-        ServerDirectory directory = directory(settings, plan.self().id());
+        ServerPlan plan = spec.plan();
+        ApplicationSpec.Lone lone = (ApplicationSpec.Lone) spec.application().runs();
+        config = spec.application().config();
+        transport = spec.network().transport();
+        ServerDirectory directory = directory();
         FormerMembers former = new FormerMembers(directory == null ? null : directory.removed());
         events = new NodeEvents(plan, former);
-        RaftNodeBuilder builder = settings.node
-                .stateMachine(stateMachine(settings, directory))
-                .log(log(settings, directory))
-                .snapshots(snapshots(settings, directory))
+        StateMachine machine = stateMachine(lone, directory);
+        LogStore log = log(spec.stores(), directory);
+        SnapshotStore snapshots = snapshots(spec.stores(), directory);
+        RaftNodeBuilder builder = lone.builder()
+                .stateMachine(machine)
+                .log(log)
+                .snapshots(snapshots)
                 .transport(transport)
                 .config(config)
-                .admission(settings.admission == null ? security.admission(former::contains) : settings.admission)
-                .listener(events);
-        settings.listeners.forEach(builder::addListener);
+                .admission(security.admission(former::contains))
+                .addListener(events);
+        spec.application().listeners().forEach(builder::addListener);
         Endpoint self = plan.self().endpoint();
         if (plan.joins()) {
-            builder.joinAs(settings.joinAs, self, plan.others().toArray(Endpoint[]::new));
+            builder.joinAs(spec.network().joinAs(), self, plan.others().toArray(Endpoint[]::new));
         } else {
             builder.id(self.id())
                     .members(Stream.concat(Stream.of(self), plan.others().stream())
@@ -97,19 +95,11 @@ final class ServedNode implements Served {
     }
 
     /** Locks the directory and creates the node. If that fails, nothing stays open. */
-    static ServedNode open(
-            RaftServerBuilder settings, ServerPlan plan, Security security, ScheduledExecutorService timer) {
-        if (settings.stateMachine == null && settings.stateOnDisk == null) {
-            throw new BadInputException(
-                    "a server needs stateMachine(..) or stateOnDisk(..), or groups(..) to host many");
-        }
-        if (settings.hostRoutes != null || settings.hasHostSettings) {
-            throw new BadInputException("hostRoutes(..), host(..) and the limits of a host need groups(..)");
-        }
+    static ServedNode open(ServerSpec spec, Security security, ScheduledExecutorService timer) {
         Deque<AutoCloseable> opened = new ArrayDeque<>();
         try {
-            ServedNode served = new ServedNode(settings, plan, security, opened);
-            if (settings.admission == null) {
+            ServedNode served = new ServedNode(spec, security, opened);
+            if (spec.security().admission() == null) {
                 served.events.announceTo(new Announcements(served.node.administration(), RaftServer.delays(timer)));
             }
             return served;
@@ -119,73 +109,48 @@ final class ServedNode implements Served {
         }
     }
 
-    static Transport transport(RaftServerBuilder settings, ClusterNode self, Security security) {
-        if (settings.transport != null) {
-            return settings.transport;
-        }
-        if (settings.isInMemory) {
-            return new MemoryNetwork().transport(self.id());
-        }
-        self.httpForOthers().ifPresent(http -> settings.network.clientAddress(http.toString()));
-        NettyOptions options = security.peers().applyTo(settings.network).build();
-        HostPort listen = settings.listen;
-        return listen == null
-                ? NettyTransport.create(options)
-                : NettyTransport.listenOn(listen.host(), listen.port(), options);
-    }
-
-    private @Nullable ServerDirectory directory(RaftServerBuilder settings, NodeId id) {
-        Path path = settings.directory;
-        if (settings.isInMemory) {
+    private @Nullable ServerDirectory directory() {
+        StoreSpec.Directory wanted = spec.stores().directory();
+        if (wanted == null) {
             return null;
         }
-        if (path == null && settings.log != null && settings.snapshots != null) {
-            return null;
-        }
-        if (path == null) {
-            throw new BadInputException("node " + id + " needs --data to keep its log, or --in-memory for a test");
-        }
-        ServerDirectory directory = settings.refusals()
-                .as(StorageException::new, () -> ServerDirectory.open(path, id, settings.allowsForeignFiles));
+        ServerDirectory directory = spec.spelling()
+                .refusingAs(
+                        StorageException::new,
+                        () -> ServerDirectory.open(wanted.path(), spec.id(), wanted.allowsForeignFiles()));
         opened.push(directory);
         return directory;
     }
 
-    private StateMachine stateMachine(RaftServerBuilder settings, @Nullable ServerDirectory directory) {
-        StateMachine machine = settings.stateMachine;
-        if (machine == null) {
-            if (directory == null) {
-                throw new BadInputException("a state on disk needs --data, and cannot be --in-memory");
-            }
-            machine = Objects.requireNonNull(settings.stateOnDisk).apply(directory.state());
-            if (machine instanceof AutoCloseable closeable) {
-                opened.push(closeable);
-            }
+    private StateMachine stateMachine(ApplicationSpec.Lone lone, @Nullable ServerDirectory directory) {
+        StoreSpec.Directory wanted = spec.stores().directory();
+        if (wanted == null || directory == null) {
+            return Objects.requireNonNull(lone.onHeap());
         }
-        if (directory != null) {
-            String name = machine.getClass().getName();
-            settings.refusals().as(StorageException::new, () -> {
-                directory.claimFor(name, settings.formerMachine);
-                return directory;
-            });
+        StateMachine machine = lone.onDisk() == null
+                ? Objects.requireNonNull(lone.onHeap())
+                : lone.onDisk().apply(directory.state());
+        if (lone.onDisk() != null && machine instanceof AutoCloseable closeable) {
+            opened.push(closeable);
         }
+        spec.spelling().refusingAs(StorageException::new, () -> wanted.claim(directory, machine));
         return machine;
     }
 
-    private static LogStore log(RaftServerBuilder settings, @Nullable ServerDirectory directory) {
-        if (settings.log != null) {
-            return settings.log;
+    private static LogStore log(StoreSpec stores, @Nullable ServerDirectory directory) {
+        if (stores.ownLog() != null) {
+            return stores.ownLog();
         }
-        return directory == null ? new MemoryLogStore() : MapDbLogStore.open(directory.log(), settings.logOptions);
+        return directory == null ? new MemoryLogStore() : MapDbLogStore.open(directory.log(), stores.logOptions());
     }
 
-    private static SnapshotStore snapshots(RaftServerBuilder settings, @Nullable ServerDirectory directory) {
-        if (settings.snapshots != null) {
-            return settings.snapshots;
+    private static SnapshotStore snapshots(StoreSpec stores, @Nullable ServerDirectory directory) {
+        if (stores.ownSnapshots() != null) {
+            return stores.ownSnapshots();
         }
         return directory == null
                 ? new MemorySnapshotStore()
-                : FileSnapshotStore.open(directory.snapshots(), settings.keep, settings.compression);
+                : stores.snapshotFiles().open(directory.snapshots());
     }
 
     RaftNode node() {
@@ -195,6 +160,11 @@ final class ServedNode implements Served {
     @Override
     public String name() {
         return "node " + node.id();
+    }
+
+    @Override
+    public Transport transport() {
+        return transport;
     }
 
     @Override
@@ -213,12 +183,11 @@ final class ServedNode implements Served {
     }
 
     @Override
-    public RequestHandler routes(ServerMetrics metrics) {
-        OtherServers others = new OtherServers(plan, server -> httpAddressOf(server, transport));
-        RequestHandler application = settings.routes == null ? ServerRoutes.NONE : settings.routes.apply(node);
+    public RequestHandler routes(ServerMetrics metrics, OtherServers others) {
+        Function<RaftNode, RequestHandler> own = spec.application().routes();
+        RequestHandler application = own == null ? ServerRoutes.NONE : own.apply(node);
         LivePage page = new LivePage(new ServerNodes(node, () -> metrics, others), application);
-        return new NodeRoutes(config.electionTimeout(), settings.refusals()::worded)
-                .of(node, events, () -> metrics, others, page);
+        return new NodeRoutes(config.electionTimeout(), spec.spelling()).of(node, events, () -> metrics, others, page);
     }
 
     @Override
@@ -270,11 +239,6 @@ final class ServedNode implements Served {
     @Override
     public void stop() {
         node.close();
-    }
-
-    /** The HTTP address that another server has advertised, if it is connected. */
-    static Optional<String> httpAddressOf(NodeId server, Transport transport) {
-        return transport instanceof NettyTransport netty ? netty.clientAddress(server) : Optional.empty();
     }
 
     /** Closes the node, then its state, and releases the directory. */

@@ -7,6 +7,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.client.ClientOptions;
 import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteAdministration;
+import io.raftkit.client.access.Role;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
@@ -39,8 +40,7 @@ import java.util.stream.Stream;
 
 /** Three servers with both ports and tokens, for {@link BothPortsIT}. Requests go to n1. */
 final class AdministeredServers implements AutoCloseable {
-    static final String ADMIN_TOKEN = "0123456789abcdef-admin";
-    static final String CLIENT_TOKEN = "0123456789abcdef-client";
+    static final String ADMIN_TOKEN = token(Role.ADMINISTER);
 
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -64,10 +64,15 @@ final class AdministeredServers implements AutoCloseable {
         this.directory = directory;
     }
 
+    static String token(Role role) {
+        return "0123456789abcdef-" + role.word();
+    }
+
     void start() throws IOException {
         Files.createDirectories(directory);
-        Files.writeString(directory.resolve("admin"), ADMIN_TOKEN);
-        Files.writeString(directory.resolve("client"), CLIENT_TOKEN);
+        for (Role role : Role.values()) {
+            Files.writeString(directory.resolve(role.word()), token(role));
+        }
         Files.writeString(
                 directory.resolve("cluster.json"),
                 IntStream.rangeClosed(1, 3).mapToObj(this::entry).collect(Collectors.joining(",", "{", "}")));
@@ -83,8 +88,11 @@ final class AdministeredServers implements AutoCloseable {
                 .clusterFile(directory.resolve("cluster.json"))
                 .directory(directory.resolve(data))
                 .set("segmentBytes", "256KiB")
-                .adminTokenFile(directory.resolve("admin"))
-                .clientTokenFile(directory.resolve("client"));
+                .adminTokenFile(directory.resolve("administer"))
+                .clientTokenFile(directory.resolve("write"));
+        Stream.of("monitor", "read", "join")
+                .forEach(role ->
+                        builder.set(role + "TokenFile", directory.resolve(role).toString()));
         servers.put(
                 number,
                 (shape == Shape.NODE ? builder.stateMachine(new Counter()) : builder.groups(Hosts::setUp)).start());
@@ -207,7 +215,8 @@ final class AdministeredServers implements AutoCloseable {
         if (answer.statusCode() / 100 == 2) {
             return answer.body();
         }
-        if (answer.statusCode() == 401 || answer.statusCode() == 403) {
+        if (answer.statusCode() == 401) {
+            assertThat(answer.headers().firstValue(FailureCode.HEADER)).contains("not_allowed");
             throw FailureCode.NOT_ALLOWED.failure(answer.body());
         }
         FailureCode code = answer.headers()

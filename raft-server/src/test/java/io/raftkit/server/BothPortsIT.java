@@ -3,6 +3,7 @@ package io.raftkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.raftkit.client.access.Role;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.Frame;
@@ -34,10 +35,20 @@ class BothPortsIT {
     private record Caller(String token, Predicate<Operation> isAllowed) {}
 
     /** The administrator comes last, so the others find the state in which a change would succeed. */
-    private static final List<Caller> CALLERS = List.of(
-            new Caller("", operation -> false),
-            new Caller(AdministeredServers.CLIENT_TOKEN, operation -> !operation.isAdministrative()),
-            new Caller(AdministeredServers.ADMIN_TOKEN, operation -> true));
+    private static final List<Caller> CALLERS = Stream.concat(
+                    Stream.of(new Caller("", operation -> false)),
+                    Stream.of(Role.values()).map(BothPortsIT::caller))
+            .toList();
+
+    private static Caller caller(Role role) {
+        return new Caller(AdministeredServers.token(role), operation -> switch (role) {
+            case MONITOR, READ, WRITE ->
+                EnumSet.of(Operation.STATUS, Operation.METRICS, Operation.LIST_GROUPS)
+                        .contains(operation);
+            case JOIN -> false;
+            case ADMINISTER -> true;
+        });
+    }
 
     @Tag("full")
     @ParameterizedTest

@@ -13,6 +13,7 @@ import io.raftkit.client.RaftClient;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.StorageException;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
@@ -116,6 +117,32 @@ class RaftServerIT {
     private static void await(BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             LockSupport.parkNanos(5_000_000);
+        }
+    }
+
+    @Test
+    void listenerThatIsAddedToTheNodeHearsOfTheElection() {
+        CompletableFuture<NodeStatus> heard = new CompletableFuture<>();
+        start(counter()
+                .inMemory()
+                .node(node -> node.addListener(new NodeListener() {
+                    @Override
+                    public void roleChanged(NodeStatus status) {
+                        heard.complete(status);
+                    }
+                })));
+
+        Eventually.holds("the listener is called", heard::isDone);
+    }
+
+    @Test
+    void builderCannotChangeTheServerThatItHasBuilt() {
+        RaftServerBuilder builder =
+                counter().inMemory().http(":0").routes(node -> request -> completedFuture(HttpResponse.text("first")));
+        try (RaftServer server = builder.build()) {
+            builder.routes(node -> request -> completedFuture(HttpResponse.text("second")));
+
+            assertThat(send(server.start(), "GET", "/a").join()).isEqualTo("200 first");
         }
     }
 

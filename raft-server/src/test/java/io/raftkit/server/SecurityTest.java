@@ -3,28 +3,35 @@ package io.raftkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.Suffrage;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.setup.Addresses;
+import io.raftkit.server.setup.JoinRules;
+import io.raftkit.server.setup.Spelling;
+import io.raftkit.server.setup.TokenFile;
 import io.raftkit.spi.Admission;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each refusal of something that 0.1.0 allowed names the setting that allows it again. */
 class SecurityTest {
     private static final Member APPLICANT = Member.joining(Endpoint.parse("n2=:2"), Suffrage.LEARNER);
 
-    private final RaftServerBuilder settings = RaftServer.builder().inMemory().http(":1");
+    private final RaftServerBuilder settings =
+            RaftServer.builder().inMemory().stateMachine(new Counter()).http(":1");
     private Path token = Path.of("");
 
     @BeforeEach
@@ -33,14 +40,16 @@ class SecurityTest {
     }
 
     private Security security() {
-        return new Security(settings, settings.plan(), settings.refusals());
+        Security security = new Security(settings.spec());
+        security.policy().start();
+        return security;
     }
 
     /** The refusal of a POST; empty if it is allowed. */
     private String refusal(String http, String path, Map<String, String> headers) {
         return security()
                 .accessAt(Addresses.parse(http))
-                .refusal(new HttpRequest("POST", path, null, headers, Bytes.EMPTY))
+                .refusal(new HttpRequest("POST", path, null, headers, Bytes.EMPTY), "here")
                 .map(answer -> answer.body().toUtf8())
                 .orElse("");
     }
@@ -100,6 +109,54 @@ class SecurityTest {
         assertThat(open.objection(APPLICANT, Bytes.EMPTY)).isEmpty();
         assertThat(open.objectionToReturn(APPLICANT, Bytes.EMPTY)).isEmpty();
         assertThat(open.proof(APPLICANT)).isEqualTo(proof);
+    }
+
+    @Test
+    void tokensInCodeProtectHttpAndJoiningUnlessTheyAreSeparate() {
+        settings.clientOptions(port -> port.tokens("r".repeat(16), "w".repeat(16), "a".repeat(16)));
+        Admission closed = security().admission(id -> false);
+        assertThat(closed.objection(APPLICANT, Bytes.EMPTY).orElseThrow()).contains("'openJoin'");
+        assertThat(closed.objection(APPLICANT, closed.proof(APPLICANT))).isEmpty();
+        assertThat(refusal(":1", "/backup", Map.of())).contains("'separateTokens'");
+        assertThat(refusal(":1", "/backup", Map.of("authorization", "Bearer " + "a".repeat(16))))
+                .isEmpty();
+
+        settings.set("separateTokens", "true");
+
+        assertThat(refusal(":1", "/backup", Map.of())).isEmpty();
+        assertThat(security().admission(id -> false).objection(APPLICANT, Bytes.EMPTY))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"monitor,false", "read,false", "client,false", "join,true", "admin,true"})
+    void onlyTokensToJoinOrAdministerLetANodeJoin(String role, boolean mayJoin) {
+        Bytes proof = new JoinRules(List.of(TokenFile.digest("0123456789abcdef")), true, false, false)
+                .admission(id -> false, Spelling.CODE)
+                .proof(APPLICANT);
+
+        settings.set(role + "TokenFile", token.toString());
+
+        assertThat(security().admission(id -> false).objection(APPLICANT, proof).isEmpty())
+                .isEqualTo(mayJoin);
+    }
+
+    @Test
+    void tokenThatLooksLikeACommentNeedsHashInTokens() throws IOException {
+        settings.clientTokenFile(Files.writeString(token, "#0123456789abcdef\nfedcba9876543210"));
+        Map<String, String> headers = Map.of("authorization", "Bearer #0123456789abcdef");
+        assertThat(refusal(":1", "/a=b", headers)).contains("'hashInTokens'");
+
+        settings.set("hashInTokens", "true");
+
+        assertThat(refusal(":1", "/a=b", headers)).isEmpty();
+    }
+
+    @Test
+    void monitorCannotShareTheTokenOfAHigherRole() {
+        settings.adminTokenFile(token).set("monitorTokenFile", token.toString());
+
+        assertThatThrownBy(this::security).hasMessageContaining("have a token in common");
     }
 
     @Test

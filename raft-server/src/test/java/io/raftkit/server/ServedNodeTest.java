@@ -8,7 +8,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.Suffrage;
-import io.raftkit.server.setup.ServerPlan;
+import io.raftkit.server.settings.ServerSpec;
 import io.raftkit.spi.Admission;
 import java.util.List;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -30,11 +30,10 @@ class ServedNodeTest {
     }
 
     private int timersForAnAddedMember() {
-        ServerPlan plan = settings.plan();
-        Security security = new Security(settings, plan, settings.refusals());
+        ServerSpec spec = settings.spec();
         Member added = Member.joining(Endpoint.parse("n2=host2:7000"), Suffrage.LEARNER);
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-        try (ServedNode served = ServedNode.open(settings, plan, security, timer)) {
+        try (ServedNode served = ServedNode.open(spec, new Security(spec), timer)) {
             served.events().configurationChanged(new Configuration(ClusterId.NONE, List.of(added)));
             return timer.getQueue().size();
         } finally {

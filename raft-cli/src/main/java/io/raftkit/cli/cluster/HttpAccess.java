@@ -19,7 +19,6 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Accesses a cluster through the HTTP interface of one server, which forwards requests to the others. */
@@ -39,43 +39,36 @@ final class HttpAccess implements ClusterAccess {
     /** A server answers a membership change within 8 s, or reports that it is still in progress. */
     static final Duration LIMIT = Duration.ofSeconds(20);
 
-    private static final int MAX_PORT = 65535;
     private static final int MAX_REASON_BYTES = 4096;
 
     private final String server;
     private final String token;
-    private final HttpClient client;
+    private final HttpLink link;
 
     /** The beginning of each path: that of a group, or empty. */
     private final String prefix;
 
-    /** Uses the server at {@code host:port}, with a token unless that is empty. */
-    HttpAccess(String server, String token) {
-        this(
-                server,
-                token,
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(LIMIT)
-                        .build(),
-                "");
+    /** Uses the first server of {@code link}, with a token unless that is empty. */
+    HttpAccess(HttpLink link, String token) {
+        this(link.first(), token, link, "");
     }
 
-    private HttpAccess(String server, String token, HttpClient client, String prefix) {
+    private HttpAccess(String server, String token, HttpLink link, String prefix) {
         this.server = server;
         this.token = token;
-        this.client = client;
+        this.link = link;
         this.prefix = prefix;
     }
 
     /** Another server, with the same token. */
-    HttpAccess at(String other) {
-        return new HttpAccess(other, token, client, "");
+    HttpAccess at(NodeId id, String other) throws IOException {
+        link.expect(id, other);
+        return new HttpAccess(other, token, link, "");
     }
 
     /** A group of this server, which is a host. */
     HttpAccess of(GroupId group) {
-        return new HttpAccess(server, token, client, "/groups/" + group);
+        return new HttpAccess(server, token, link, "/groups/" + group);
     }
 
     @Override
@@ -124,11 +117,12 @@ final class HttpAccess implements ClusterAccess {
             request.header("Authorization", "Bearer " + token);
         }
         try {
-            HttpResponse<String> response = client.send(
-                    request.method(method, BodyPublishers.ofByteArray(body))
-                            .timeout(LIMIT)
-                            .build(),
-                    BodyHandlers.ofString());
+            HttpResponse<String> response = link.client()
+                    .send(
+                            request.method(method, BodyPublishers.ofByteArray(body))
+                                    .timeout(LIMIT)
+                                    .build(),
+                            BodyHandlers.ofString());
             if (response.statusCode() >= HttpURLConnection.HTTP_MULT_CHOICE) {
                 throw refusal(
                         response.statusCode(),
@@ -141,7 +135,7 @@ final class HttpAccess implements ClusterAccess {
         } catch (Refusal | HttpTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            throw noHttp(e);
+            throw link.failure(server, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
@@ -149,15 +143,7 @@ final class HttpAccess implements ClusterAccess {
     }
 
     private URI uri(String path) throws IOException {
-        try {
-            URI uri = URI.create("http://" + (server.startsWith(":") ? "localhost" : "") + server + prefix + path);
-            if (uri.getHost() != null && uri.getPort() <= MAX_PORT && !server.contains("://")) {
-                return uri;
-            }
-        } catch (IllegalArgumentException e) {
-            // The same error as below.
-        }
-        throw new IOException("--server " + server + ": expected host:port");
+        return link.uri(server, prefix + path);
     }
 
     private IOException noServer(ConnectException cause) {
@@ -184,13 +170,6 @@ final class HttpAccess implements ClusterAccess {
             return FailureCode.GROUP_NEEDED;
         }
         return reason.contains("does not know the HTTP address") ? FailureCode.NO_ADDRESS : null;
-    }
-
-    private IOException noHttp(IOException cause) {
-        return new IOException(
-                server + " sent no HTTP answer: it has stopped, or this is not its HTTP port. Name a client port with"
-                        + " --client",
-                cause);
     }
 
     JsonNode get(String path) throws IOException {
@@ -280,8 +259,7 @@ final class HttpAccess implements ClusterAccess {
 
     /** Unlike {@code HttpClient}, a connection limits the wait for each part of the body. */
     private Optional<SnapshotStream> openBackup() throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) uri("/backup").toURL().openConnection();
+        HttpURLConnection connection = link.open(uri("/backup"));
         try {
             connection.setRequestMethod("POST");
             connection.setInstanceFollowRedirects(false);
@@ -304,6 +282,8 @@ final class HttpAccess implements ClusterAccess {
                 return Optional.empty();
             }
             throw refusal;
+        } catch (SSLException e) {
+            throw link.failure(server, e);
         } catch (ConnectException e) {
             throw noServer(e);
         }

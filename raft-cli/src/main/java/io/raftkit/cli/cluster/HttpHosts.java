@@ -86,7 +86,8 @@ final class HttpHosts implements HostsAccess {
                 problems.putIfAbsent(
                         id, host.path("connected").asBoolean(true) ? Deployment.NOT_ASKED : "it is not connected");
             } else if (tried.add(id + "=" + http)) {
-                ask(id, first.at(http)).ifPresent(status -> status.path("hosts").forEach(named::add));
+                ask(id, first.at(id, http))
+                        .ifPresent(status -> status.path("hosts").forEach(named::add));
             }
         }
     }

@@ -6,6 +6,7 @@ import io.raftkit.cli.terminal.Output;
 import io.raftkit.client.ClientOptions;
 import io.raftkit.client.RaftClient;
 import io.raftkit.model.Endpoint;
+import io.raftkit.server.setup.TokenFile;
 import io.raftkit.transport.netty.TlsOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -18,11 +19,13 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** The options that select servers and the output format of a command. */
@@ -36,11 +39,18 @@ public class ServerOptions {
             names = {"-s", "--server"},
             paramLabel = "HOST:PORT",
             defaultValue = "${RAFTKIT_SERVER:-localhost:8001}",
-            description = "The HTTP address of any server. Default: $RAFTKIT_SERVER, or localhost:8001.")
+            description = "The HTTP address of any server, or [ID=]https://HOST:PORT."
+                    + " Default: $RAFTKIT_SERVER, or localhost:8001.")
     private String server = "";
 
     @ArgGroup(exclusive = false)
     private @Nullable Clients clients;
+
+    @Option(
+            names = "--tls-trust",
+            paramLabel = "PEM",
+            description = "The authorities that sign the servers' certificates.")
+    private @Nullable Path trust;
 
     @Option(names = "--token-file", paramLabel = "FILE", description = "A file with the token that the server needs.")
     private @Nullable Path tokenFile;
@@ -81,13 +91,6 @@ public class ServerOptions {
 
         @Option(names = "--tls-key", paramLabel = "PEM", description = "Its private key, if that is in another file.")
         private @Nullable Path key;
-
-        @Option(
-                names = "--tls-trust",
-                required = true,
-                paramLabel = "PEM",
-                description = "The authorities that sign the servers' certificates.")
-        private Path trust = Path.of("");
     }
 
     /** Connects to the hosts of groups that the options select. */
@@ -110,9 +113,14 @@ public class ServerOptions {
             options = options.plainText();
         }
         Certificates tls = clients.certificates;
-        if (tls != null) {
+        if ((tls == null) != (trust == null)) {
+            throw new ParameterException(
+                    Objects.requireNonNull(command).commandLine(),
+                    "TLS at a client port needs both --tls-cert and --tls-trust");
+        }
+        if (tls != null && trust != null) {
             Path key = tls.key == null ? tls.certificate : tls.key;
-            options = options.tls(nameIn(tls.certificate), TlsOptions.pem(tls.certificate, key, tls.trust));
+            options = options.tls(nameIn(tls.certificate), TlsOptions.pem(tls.certificate, key, trust));
         }
         return RaftClient.connect(options, clients.servers);
     }
@@ -140,10 +148,10 @@ public class ServerOptions {
         if (clients != null) {
             throw new IOException("this command needs a server with HTTP: use --server in place of --client");
         }
-        return new HttpAccess(server, token());
+        return new HttpAccess(new HttpLink(server, trust), token());
     }
 
-    /** The first line, because a server's file has several tokens during a rotation. No error contains one. */
+    /** The first one, because a server's file has several tokens during a rotation. No error contains one. */
     private String token() throws IOException {
         if (tokenFile == null) {
             return "";
@@ -152,13 +160,13 @@ public class ServerOptions {
         try (InputStream file = Files.newInputStream(tokenFile)) {
             content = file.readNBytes(MAX_TOKEN_FILE_BYTES + 1);
         }
-        String token = new String(content, StandardCharsets.UTF_8)
-                .replaceFirst("^\uFEFF", "") // some editors write a byte order mark
-                .strip()
-                .lines()
+        String text = new String(content, StandardCharsets.UTF_8);
+        // If there are only comments, one may be the token of a server with hashInTokens.
+        String token = Stream.concat(
+                        TokenFile.entries(text, true).stream(),
+                        TokenFile.entries(text, false).stream().filter(line -> !line.contains(" ")))
                 .findFirst()
-                .orElse("")
-                .strip();
+                .orElse("");
         String allowed = clients == null ? "[ -~]+" : "[^\\p{Cc}\uFFFD]+"; // an HTTP header is ASCII
         if (content.length > MAX_TOKEN_FILE_BYTES || !token.matches(allowed)) {
             throw new IOException("--token-file " + tokenFile + " must begin with a line of printable characters,"

@@ -1,6 +1,8 @@
 package io.raftkit.client.port;
 
-import io.raftkit.client.AcceptedTokens;
+import io.raftkit.client.access.AccessPolicy;
+import io.raftkit.client.access.AuditLog;
+import io.raftkit.client.access.Role;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.ClientHandshake.Hello;
@@ -11,100 +13,101 @@ import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Requests;
 import io.raftkit.error.InvalidRequestException;
-import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
-import io.raftkit.transport.netty.wire.TransportLog;
-import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.security.MessageDigest;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which clients a port serves, and with which permission. Used on the event loop of the port. */
+/** Holds the clients of a port against the {@link AccessPolicy}. Used on the event loop of the port. */
 public final class ClientAuthorizer {
-    private static final String SUPPLIER = "the supplier of tokens has failed, so the earlier tokens stay in force";
-
     private final NodeId server;
-    private final TransportLog log;
-    private final Right withoutTokens;
-    private final @Nullable Supplier<AcceptedTokens> supplier;
-    private @Nullable AcceptedTokens tokens;
+    private final AccessPolicy policy;
+    private final boolean isLoopbackOnly;
 
-    /** Passes on the failure of the supplier of tokens, because there are no earlier ones yet. */
-    public ClientAuthorizer(
-            NodeId server, @Nullable Supplier<AcceptedTokens> supplier, boolean isLoopbackOnly, TransportLog log) {
+    public ClientAuthorizer(NodeId server, AccessPolicy policy, boolean isLoopbackOnly) {
         this.server = server;
-        this.log = log;
-        this.withoutTokens = isLoopbackOnly ? Right.ADMINISTER : Right.WRITE;
-        this.supplier = supplier;
-        this.tokens = supplier == null ? null : supplied(supplier);
+        this.policy = policy;
+        this.isLoopbackOnly = isLoopbackOnly;
     }
 
-    private static AcceptedTokens supplied(Supplier<AcceptedTokens> supplier) {
-        return Objects.requireNonNull(supplier.get(), "the supplier of tokens has returned null");
-    }
-
-    /** Asks the supplier for the present tokens. */
+    /** Takes up changed tokens. */
     public void refresh() {
-        if (supplier != null) {
-            try {
-                tokens = supplied(supplier);
-                log.resolved(SUPPLIER);
-            } catch (RuntimeException e) {
-                log.warnOnce(SUPPLIER, e.toString());
-            }
+        policy.refresh();
+    }
+
+    /** Null if the client may do nothing. */
+    @Nullable
+    Role roleOf(String token) {
+        return policy.roleOf(token)
+                .or(() -> policy.withoutToken(AccessPolicy.Port.CLIENT, isLoopbackOnly))
+                .orElse(null);
+    }
+
+    /**
+     * The one check of every request.
+     *
+     * @return whether it is administrative, so that its reply belongs in the audit log
+     * @throws InvalidRequestException unless the role allows it
+     */
+    boolean authorize(@Nullable Role role, String from, String group, Frame request) {
+        Role needed = Requests.operation(request)
+                .map(operation -> operation.isAdministrative() ? Role.ADMINISTER : Role.MONITOR)
+                .orElse(request.kind() == Kind.COMMAND ? Role.WRITE : Role.READ);
+        if (role != null && role.includes(needed)) {
+            return needed == Role.ADMINISTER;
+        }
+        policy.audit().refused(described(group, request), role, from, "it needs the role " + needed.word());
+        throw FailureCode.NOT_ALLOWED.failure(
+                switch (needed) {
+                    case ADMINISTER ->
+                        "this client may not administer the cluster: it needs the token of administrators,"
+                                + " which its servers set by adminTokenFile or ClientPortOptions.tokens";
+                    case WRITE ->
+                        role == Role.READ ? Failure.READ_ONLY : "the token of this client does not allow it to write";
+                    default -> "the token of this client does not allow it to " + needed.word();
+                });
+    }
+
+    /** Logs the outcome of an administrative request. All pieces of a backup are one call. */
+    void answered(String from, String group, Frame request, Frame reply) {
+        boolean isFailure = reply.kind() == Kind.FAILURE;
+        if (isFailure || !ServedBackups.includes(request) || request.text().equals(Requests.BEGIN_BACKUP)) {
+            policy.audit()
+                    .called(
+                            described(group, request),
+                            Role.ADMINISTER,
+                            from,
+                            isFailure ? "failed: " + reply.text() : "done");
         }
     }
 
-    /** The permission that this token grants. */
-    Right rightOf(String token) {
-        return tokens == null ? withoutTokens : rightOf(tokens, token);
-    }
-
-    /** All comparisons always run, in constant time, so that timing reveals nothing about the tokens. */
-    private static Right rightOf(AcceptedTokens tokens, String shown) {
-        boolean mayRead = contains(tokens.toRead(), shown);
-        boolean mayWrite = contains(tokens.toWrite(), shown);
-        if (contains(tokens.toAdminister(), shown)) {
-            return Right.ADMINISTER;
+    /** Without the text of the application's requests. */
+    private static String described(String group, Frame request) {
+        Operation operation = Requests.operation(request).orElse(null);
+        if (operation == null) {
+            return request.kind() + " in " + group;
         }
-        return mayWrite ? Right.WRITE : mayRead ? Right.READ : Right.NOTHING;
-    }
-
-    private static boolean contains(Set<String> tokens, String shown) {
-        byte[] bytes = Bytes.utf8(shown).toByteArray();
-        boolean isFound = false;
-        for (String token : tokens) {
-            isFound |= MessageDigest.isEqual(Bytes.utf8(token).toByteArray(), bytes);
-        }
-        return isFound;
-    }
-
-    /** The one check of every request: throws {@link InvalidRequestException} unless the right allows it. */
-    void authorize(Right right, Frame request) {
-        if (request.kind() == Kind.COMMAND && right.compareTo(Right.WRITE) < 0) {
-            throw FailureCode.NOT_ALLOWED.failure(Failure.READ_ONLY);
-        }
-        if (right != Right.ADMINISTER
-                && Requests.operation(request)
-                        .filter(Operation::isAdministrative)
-                        .isPresent()) {
-            throw FailureCode.NOT_ALLOWED.failure("this client may not administer the cluster: it needs the token of"
-                    + " administrators, which its servers set by ClientPortOptions.tokens");
-        }
+        String argument = switch (operation) {
+            case TRANSFER_LEADERSHIP -> request.text();
+            case BACKUP -> "";
+            case CREATE_GROUP, JOIN_GROUP, MOVE_GROUP, DRAIN ->
+                Requests.argument(request) + " " + request.body().toUtf8().replace('\n', ' ');
+            default -> Requests.argument(request);
+        };
+        return (operation + " " + argument).strip() + (group.equals(Frame.HOST) ? "" : " in " + group);
     }
 
     /** Why a server of {@code cluster} refuses this client; empty if it is welcome. */
     Optional<Refusal> refusal(Hello hello, ClusterId cluster, @Nullable SocketAddress client) {
         refresh();
         Refusal refusal;
-        if (rightOf(hello.token()) == Right.NOTHING) {
+        if (roleOf(hello.token()) == null) {
+            String hint = hello.token().startsWith("#")
+                    ? ": in a token file, # begins a comment unless the server has hashInTokens"
+                    : "";
             refusal = new Refusal(
-                    Remedy.RIGHT_TOKEN, hello.token().isEmpty() ? "it needs a token" : "the token is wrong");
+                    Remedy.RIGHT_TOKEN, hello.token().isEmpty() ? "it needs a token" : "the token is wrong" + hint);
         } else if (!hello.server().equals(server)) {
             refusal = new Refusal(Remedy.ANOTHER_SERVER, "this is " + server + ", not " + hello.server());
         } else if (!hello.cluster().equals(ClusterId.NONE)
@@ -115,9 +118,7 @@ public final class ClientAuthorizer {
         } else {
             return Optional.empty();
         }
-        // Each attempt comes from another port, and several clients of a host may be refused for different reasons.
-        String host = client instanceof InetSocketAddress socket ? socket.getHostString() : String.valueOf(client);
-        log.warnOnce("refused a client at " + host + ": " + refusal.reason(), "further attempts are not logged");
+        policy.audit().refused("a client", roleOf(hello.token()), AuditLog.origin(client), refusal.reason());
         return Optional.of(refusal);
     }
 }

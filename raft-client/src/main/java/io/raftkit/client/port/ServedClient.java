@@ -6,6 +6,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.raftkit.RaftNode;
+import io.raftkit.client.access.AuditLog;
+import io.raftkit.client.access.Role;
 import io.raftkit.client.protocol.Arrivals;
 import io.raftkit.client.protocol.ClientHandshake;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
@@ -61,7 +63,8 @@ public final class ServedClient extends ChannelInboundHandlerAdapter {
     private final Set<ServedGroup> active = new LinkedHashSet<>();
 
     private @Nullable Mailbox<Reply> replies;
-    private Right right = Right.NOTHING;
+    private @Nullable Role role;
+    private String origin = "";
     private String token = "";
     private long turn;
 
@@ -156,7 +159,8 @@ public final class ServedClient extends ChannelInboundHandlerAdapter {
         }
         token = hello.token();
         takesNews = hello.revision() > ClientHandshake.FIRST_REVISION;
-        right = authorizer.rightOf(token);
+        origin = AuditLog.origin(ctx.channel().remoteAddress());
+        role = authorizer.roleOf(token);
         int revision = protocol.revision();
         ctx.writeAndFlush(FrameWriter.frame(
                 ctx.alloc(), ClientHandshake.encode(new Welcome(cluster, Limits.MAX_FRAME_BYTES, revision))));
@@ -224,8 +228,8 @@ public final class ServedClient extends ChannelInboundHandlerAdapter {
     /** Applies a change of the accepted tokens. */
     public void checkToken(Channel channel) {
         if (replies != null) {
-            right = authorizer.rightOf(token);
-            if (right == Right.NOTHING) {
+            role = authorizer.roleOf(token);
+            if (role == null) {
                 log.info("the token of the client at " + channel.remoteAddress() + " is no longer accepted");
                 channel.close();
             }
@@ -277,13 +281,16 @@ public final class ServedClient extends ChannelInboundHandlerAdapter {
             if (isStopping.get()) {
                 throw new NotLeaderException(server.id() + " is stopping", null);
             }
-            authorizer.authorize(right, request);
+            if (authorizer.authorize(role, origin, name, request)) {
+                Consumer<Frame> audit = reply -> authorizer.answered(origin, name, request, reply);
+                target = audit.andThen(target);
+            }
             if (name.equals(Frame.HOST)) {
                 protocol.serveHost(request, token)
-                        .whenComplete((body, failure) -> target.accept(
-                                failure == null
-                                        ? new Frame(Kind.ANSWER, request.number(), 0, "", body)
-                                        : Failure.ofOperation(request.number(), failure)));
+                        .handle((body, failure) -> failure == null
+                                ? new Frame(Kind.ANSWER, request.number(), 0, "", body)
+                                : Failure.ofOperation(request.number(), failure))
+                        .thenAccept(target);
             } else if (group == null) {
                 throw new NotLeaderException(server.id() + " no longer serves the group", null);
             } else if (request.kind() != Kind.STATUS && !flow.hasRoom(group.load(), cost)) {

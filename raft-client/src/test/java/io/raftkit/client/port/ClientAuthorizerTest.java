@@ -2,9 +2,15 @@ package io.raftkit.client.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftkit.client.AcceptedTokens;
+import io.raftkit.client.access.AccessPolicy;
+import io.raftkit.client.access.AuditLog;
+import io.raftkit.client.access.Role;
 import io.raftkit.client.protocol.ClientHandshake.Hello;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.wire.TransportLog;
@@ -12,9 +18,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientAuthorizerTest {
     private static final NodeId N1 = NodeId.of("n1");
@@ -24,7 +33,10 @@ class ClientAuthorizerTest {
     private final List<String> warnings = new ArrayList<>();
 
     private ClientAuthorizer authorizer(Supplier<AcceptedTokens> tokens) {
-        return new ClientAuthorizer(N1, tokens, true, new TransportLog("n1", warnings::add));
+        AccessPolicy policy = new AccessPolicy(
+                Map.of(), tokens, new TransportLog("n1", warnings::add), new AuditLog(N1, warnings::add, () -> 0));
+        policy.start();
+        return new ClientAuthorizer(N1, policy, true);
     }
 
     private static boolean admits(ClientAuthorizer authorizer, String token, int port) {
@@ -51,6 +63,25 @@ class ClientAuthorizerTest {
         assertThat(admits(authorizer, TOKEN, 2)).isTrue();
         assertThat(warnings).singleElement().asString().contains("supplier");
         assertThat(admits(authorizer, "", 3)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "MONITOR,READ,false",
+        "MONITOR,EVENTS,false",
+        "MONITOR,COMMAND,false",
+        "READ,READ,true",
+        "READ,EVENTS,true",
+        "READ,COMMAND,false",
+        "WRITE,COMMAND,true",
+        "JOIN,STATUS,false"
+    })
+    void requestsOfTheApplicationNeedTheirRole(Role role, Frame.Kind kind, boolean isAllowed) {
+        Throwable refusal = catchThrowable(
+                () -> authorizer(() -> TOKENS).authorize(role, "here", "a", Frame.request(kind, Bytes.EMPTY)));
+
+        assertThat(refusal == null).isEqualTo(isAllowed);
+        assertThat(warnings).hasSize(isAllowed ? 0 : 1);
     }
 
     @Test

@@ -8,10 +8,6 @@ public final class CounterServer {
 
     /** Takes its id, members, directory and ports as flags, and runs until the process is stopped. */
     public static void main(String[] flags) throws InterruptedException {
-        RaftServer server = RaftServer.builder()
-                .stateMachine(new Counter())
-                .arguments(flags)
-                .start();
-        server.await();
+        RaftServer.builder().stateMachine(new Counter()).run(flags);
     }
 }

@@ -25,6 +25,21 @@ final class SecurityFlags {
     private @Nullable Path clientToken;
 
     @Option(
+            names = "--read-token-file",
+            paramLabel = "FILE",
+            description = "The token in this file allows only reading.")
+    private @Nullable Path readToken;
+
+    @Option(
+            names = "--monitor-token-file",
+            paramLabel = "FILE",
+            description = "The token in this file allows only status, metrics and the live page.")
+    private @Nullable Path monitorToken;
+
+    @Option(names = "--hash-in-tokens", description = "In token files, # does not begin a comment.")
+    private boolean hashInTokens;
+
+    @Option(
             names = "--join-token-file",
             paramLabel = "FILE",
             description = "New nodes may join with the token in this file, or with the administrators'.")
@@ -88,5 +103,14 @@ final class SecurityFlags {
                 paramLabel = "PEM",
                 description = "The authorities that sign nodes' certificates. All files are reloaded when they change.")
         private Path trust = Path.of("");
+
+        @Option(
+                names = "--tls-client-trust",
+                paramLabel = "PEM",
+                description = "The authorities that sign clients' certificates, which then cannot pass as members.")
+        private @Nullable Path clientTrust;
+
+        @Option(names = "--https", description = "HTTP uses TLS too.")
+        private boolean https;
     }
 }

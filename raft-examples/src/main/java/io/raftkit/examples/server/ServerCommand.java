@@ -181,12 +181,13 @@ public final class ServerCommand implements Callable<Integer> {
             throw new BadInputException(String.valueOf(e.getMessage()), e);
         }
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "shutdown"));
+        String scheme = spec.commandLine().getParseResult().hasMatchedOption("--https") ? "https://" : "http://";
         PrintWriter out = spec.commandLine().getOut();
         out.printf(
                 "node %d listens on %s%s, data in %s%n",
                 id,
                 server.endpoint().address(),
-                server.httpAddress().map(at -> ", http://" + at).orElse(""),
+                server.httpAddress().map(at -> ", " + scheme + at).orElse(""),
                 data.toAbsolutePath());
         out.flush();
         server.await();

@@ -12,9 +12,6 @@ final class TimingFlags {
     /** A longer timeout is taken for a mistake in the unit. */
     private static final Duration MAX_ELECTION_TIMEOUT = Duration.ofMinutes(60);
 
-    /** As {@link RaftConfig} requires: one lost heartbeat must not cause an election. */
-    private static final int MIN_HEARTBEATS_PER_TIMEOUT = 3;
-
     @Option(
             names = "--election-timeout",
             paramLabel = "TIME",
@@ -37,23 +34,18 @@ final class TimingFlags {
      * @throws ParameterException if a time is out of range, or the two do not fit together
      */
     RaftConfig config(CommandLine command) {
-        if (electionTimeout.isZero() || electionTimeout.compareTo(MAX_ELECTION_TIMEOUT) > 0) {
+        if (electionTimeout.compareTo(MAX_ELECTION_TIMEOUT) > 0) {
             throw new ParameterException(
-                    command,
-                    "--election-timeout must be more than zero and at most " + MAX_ELECTION_TIMEOUT.toMinutes() + "m");
+                    command, "--election-timeout must be at most " + MAX_ELECTION_TIMEOUT.toMinutes() + "m");
         }
-        if (heartbeatInterval.isZero()) {
-            throw new ParameterException(command, "--heartbeat-interval must be more than zero");
-        }
-        if (electionTimeout.compareTo(heartbeatInterval.multipliedBy(MIN_HEARTBEATS_PER_TIMEOUT)) < 0) {
+        try {
+            return RaftConfig.builder()
+                    .electionTimeout(electionTimeout)
+                    .heartbeatInterval(heartbeatInterval)
+                    .build();
+        } catch (IllegalArgumentException e) {
             throw new ParameterException(
-                    command,
-                    "--election-timeout (" + electionTimeout.toMillis() + "ms) must be at least three times"
-                            + " --heartbeat-interval (" + heartbeatInterval.toMillis() + "ms)");
+                    command, "change --election-timeout or --heartbeat-interval: " + e.getMessage(), e);
         }
-        return RaftConfig.builder()
-                .electionTimeout(electionTimeout)
-                .heartbeatInterval(heartbeatInterval)
-                .build();
     }
 }

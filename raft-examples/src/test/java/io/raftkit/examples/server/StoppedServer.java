@@ -33,7 +33,7 @@ final class StoppedServer {
         try (ServerDirectory directory = ServerDirectory.open(data, NodeId.of(Integer.toString(id)), false);
                 ThreadEventLoops loops = new ThreadEventLoops();
                 LogStore log = MapDbLogStore.open(directory.log())) {
-            directory.claimFor(KeyValueStore.class.getName(), "");
+            directory.claimFor(KeyValueStore.class.getName(), "", "");
             log.recover(new LogStore.Context(GroupId.DEFAULT, NodeId.of(Integer.toString(id)), loops.open("disk")));
             write(log, LogWrite.NO_TRUNCATION, first(cluster));
             for (int index = 2; index <= lastIndex; index++) {

@@ -41,12 +41,12 @@ class TimingFlagsTest {
         --election-timeout=3            | '3' is not a duration such as 500ms, 60s or 2m
         --election-timeout=1.5s         | '1.5s' is not a duration
         --heartbeat-interval=-1ms       | '-1ms' is not a duration
-        --election-timeout=0s           | --election-timeout must be more than zero and at most 60m
-        --election-timeout=999999999m   | --election-timeout must be more than zero and at most 60m
-        --heartbeat-interval=0ms        | --heartbeat-interval must be more than zero
-        --election-timeout=299ms        | (299ms) must be at least three times --heartbeat-interval (100ms)
-        --heartbeat-interval=334ms      | (1000ms) must be at least three times --heartbeat-interval (334ms)
-        --heartbeat-interval=999999999m | (1000ms) must be at least three times --heartbeat-interval
+        --election-timeout=0s           | --heartbeat-interval: electionTimeout is PT0S but must be at least three
+        --election-timeout=999999999m   | --election-timeout must be at most 60m
+        --heartbeat-interval=0ms        | heartbeatInterval is PT0S but must be more than zero
+        --election-timeout=299ms        | is PT0.299S but must be at least three times heartbeatInterval, PT0.1S
+        --heartbeat-interval=334ms      | is PT1S but must be at least three times heartbeatInterval, PT0.334S
+        --heartbeat-interval=999999999m | is PT1S but must be at least three times heartbeatInterval
         """)
     void serverRefusesAWrongTimeBeforeItReadsAnyFile(String flag, String message) {
         StringWriter errors = new StringWriter();

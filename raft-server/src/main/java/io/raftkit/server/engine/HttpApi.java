@@ -13,10 +13,11 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
-import io.raftkit.server.routes.AccessTokens;
 import io.raftkit.server.routes.Health;
+import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.transport.netty.HostPort;
+import io.raftkit.transport.netty.tls.TlsSecurity;
 import io.raftkit.transport.netty.wire.NettyLibrary;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,9 +56,11 @@ public final class HttpApi implements AutoCloseable {
     private volatile @Nullable Served served;
 
     private record Served(
-            RequestHandler routes, AccessTokens tokens, Function<String, CompletableFuture<HttpResponse>> probes) {}
+            RequestHandler routes,
+            HttpAuthorizer authorizer,
+            Function<String, CompletableFuture<HttpResponse>> probes) {}
 
-    private HttpApi(HostPort address) {
+    private HttpApi(HostPort address, @Nullable TlsSecurity tls) {
         ChannelFuture bound = new ServerBootstrap()
                 .group(group)
                 .channelFactory(NioServerSocketChannel::new)
@@ -67,6 +70,9 @@ public final class HttpApi implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        if (tls != null) {
+                            channel.pipeline().addLast(new HttpsDetector(tls));
+                        }
                         accept(channel);
                     }
                 })
@@ -86,8 +92,13 @@ public final class HttpApi implements AutoCloseable {
      * @throws IOException if that fails, for instance because the port is in use
      */
     public static HttpApi bind(HostPort address) throws IOException {
+        return bind(address, null);
+    }
+
+    /** The same for HTTPS, unless {@code tls} is null. */
+    public static HttpApi bind(HostPort address, @Nullable TlsSecurity tls) throws IOException {
         try {
-            return NettyLibrary.setUp(() -> new HttpApi(address));
+            return NettyLibrary.setUp(() -> new HttpApi(address, tls));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -99,8 +110,10 @@ public final class HttpApi implements AutoCloseable {
      * @param probes answers a supervisor's request for a path below {@link Health#PATHS}, which needs no token
      */
     public void serve(
-            RequestHandler routes, AccessTokens tokens, Function<String, CompletableFuture<HttpResponse>> probes) {
-        served = new Served(routes, tokens, probes);
+            RequestHandler routes,
+            HttpAuthorizer authorizer,
+            Function<String, CompletableFuture<HttpResponse>> probes) {
+        served = new Served(routes, authorizer, probes);
         var unused = group.next().scheduleWithFixedDelay(limits::expire, 1, 1, TimeUnit.SECONDS);
         listening.config().setAutoRead(true);
     }
@@ -111,7 +124,7 @@ public final class HttpApi implements AutoCloseable {
         channel.pipeline()
                 .addLast(
                         new HttpServerCodec(MAX_LINE_BYTES, MAX_HEADER_BYTES, MAX_CHUNK_BYTES),
-                        new HttpConnection(channel, now.routes(), now.tokens(), now.probes(), limits));
+                        new HttpConnection(channel, now.routes(), now.authorizer(), now.probes(), limits));
     }
 
     /** The port it listens on. */

@@ -26,13 +26,14 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
+import io.raftkit.client.access.AuditLog;
 import io.raftkit.model.Bytes;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
-import io.raftkit.server.routes.AccessTokens;
 import io.raftkit.server.routes.Failures;
 import io.raftkit.server.routes.Health;
+import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.setup.ErrorText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,8 +76,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private final Channel channel;
+    private final String origin;
     private final RequestHandler routes;
-    private final AccessTokens tokens;
+    private final HttpAuthorizer authorizer;
     private final Function<String, CompletableFuture<HttpResponse>> probes;
     private final HttpLimits limits;
 
@@ -110,12 +113,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     HttpConnection(
             Channel channel,
             RequestHandler routes,
-            AccessTokens tokens,
+            HttpAuthorizer authorizer,
             Function<String, CompletableFuture<HttpResponse>> probes,
             HttpLimits limits) {
         this.channel = channel;
+        this.origin = AuditLog.origin(channel.remoteAddress());
         this.routes = routes;
-        this.tokens = tokens;
+        this.authorizer = authorizer;
         this.probes = probes;
         this.limits = limits;
     }
@@ -231,7 +235,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             refusal = Optional.of(malformed(head.decoderResult().cause()));
         } else {
             refusal = read(head)
-                    .or(() -> isProbe() ? Optional.empty() : tokens.refusal(request))
+                    .or(() -> isProbe() ? Optional.empty() : authorizer.refusal(request, origin))
                     .or(() -> HttpRules.refusal(request))
                     .or(() -> ofLength(head));
         }
@@ -337,7 +341,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         HttpRequest complete = request.with(Bytes.wrap(body.toByteArray()));
         body = new ByteArrayOutputStream(0);
-        var unused = routes.route(complete).thenAccept(response -> onLoop(loop, () -> admitted.answer(response)));
+        var unused = authorizer
+                .route(routes, complete, origin)
+                .thenAccept(response -> onLoop(loop, () -> admitted.answer(response)));
     }
 
     private static void onLoop(EventLoop loop, Runnable task) {
@@ -462,7 +468,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException) {
+        if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             LOG.debug("a client disconnected: {}", cause.toString());
         } else {
             LOG.warn("closing a connection after a failure", cause);

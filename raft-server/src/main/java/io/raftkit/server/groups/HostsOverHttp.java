@@ -14,13 +14,13 @@ import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.routes.CodedResponses;
 import io.raftkit.server.routes.GroupPath;
+import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.routes.OtherServers;
 import io.raftkit.server.setup.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -49,9 +49,7 @@ record HostsOverHttp(HostView view, OtherServers others, HostOperations operatio
 
     /** For hosts that serve HTTP only to their own machine, or not at all. */
     private OtherHosts atClientPorts() {
-        String header = Objects.requireNonNullElse(request.header("Authorization"), "");
-        return operations.atClientPorts(
-                header.substring(header.indexOf(' ') + 1).strip());
+        return operations.atClientPorts(HttpAuthorizer.token(request));
     }
 
     @Override

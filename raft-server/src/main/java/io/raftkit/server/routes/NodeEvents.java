@@ -12,6 +12,7 @@ import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.FormerMembers;
 import io.raftkit.server.setup.Json;
 import io.raftkit.server.setup.ServerPlan;
+import io.raftkit.server.setup.Spelling;
 import io.raftkit.spi.NodeListener;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +30,7 @@ public final class NodeEvents implements NodeListener {
 
     private static final String REMOVED =
             "this node was removed from the cluster and does not know its current members."
-                    + " To add it again, start it with an empty data directory and --join";
+                    + " To add it again, start it with an empty data directory and {join}";
     private static final String DISK_FULL = "the disk of the log is full: while this node leads, it refuses writes";
 
     /** The texts that differ between a lone node and a group of a host. */
@@ -96,15 +96,15 @@ public final class NodeEvents implements NodeListener {
         return isRemoved ? status.with(status.configuration().without(status.id())) : status;
     }
 
-    /** The answer to {@code GET /status}; {@code wording} adapts the advice that names flags. */
-    public HttpResponse document(RaftNode node, UnaryOperator<String> wording) {
+    /** The answer to {@code GET /status}. */
+    public HttpResponse document(RaftNode node, Spelling spelling) {
         NodeStatus status = status(node);
         NodeHealth health = node.health();
         String note = null;
         if (status.role() == ServerRole.NEWCOMER) {
             note = obstacle;
         } else if (isRemoved) {
-            note = wording.apply(advice.get().removed());
+            note = spelling.text(advice.get().removed());
         } else if (health.cause() == NodeHealth.Cause.LOG_DISK_FULL) {
             note = DISK_FULL;
         }

@@ -3,11 +3,11 @@ package io.raftkit.server.routes;
 import io.raftkit.RaftNode;
 import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.server.http.RequestHandler;
+import io.raftkit.server.setup.Spelling;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Assembles the routes of a node: once for a lone one, and for each request to a group of a host. */
 public final class NodeRoutes {
@@ -16,12 +16,11 @@ public final class NodeRoutes {
 
     private final Semaphore backups = BackupRoute.slots();
     private final Duration electionTimeout;
-    private final UnaryOperator<String> wording;
+    private final Spelling spelling;
 
-    /** @param wording adapts advice that names flags */
-    public NodeRoutes(Duration electionTimeout, UnaryOperator<String> wording) {
+    public NodeRoutes(Duration electionTimeout, Spelling spelling) {
         this.electionTimeout = electionTimeout;
-        this.wording = wording;
+        this.spelling = spelling;
     }
 
     public Duration electionTimeout() {
@@ -39,7 +38,7 @@ public final class NodeRoutes {
         return new ServerRoutes(
                 Map.of(
                         "/status",
-                        () -> events.document(node, wording),
+                        () -> events.document(node, spelling),
                         "/metrics",
                         () -> meters.get().scrape()),
                 node::snapshot,

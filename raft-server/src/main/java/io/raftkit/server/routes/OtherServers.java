@@ -8,6 +8,7 @@ import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
+import io.raftkit.transport.netty.tls.HttpsTrust;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
@@ -42,9 +43,10 @@ public final class OtherServers {
      * The servers of a cluster.
      *
      * @param advertised the HTTP address that a server has advertised, if it is connected
+     * @param https null for plain HTTP
      */
-    public OtherServers(ServerPlan plan, Function<NodeId, Optional<String>> advertised) {
-        this(new HashMap<>(), advertised, new LazyClient(), "");
+    public OtherServers(ServerPlan plan, Function<NodeId, Optional<String>> advertised, @Nullable HttpsTrust https) {
+        this(new HashMap<>(), advertised, new LazyClient(https), "");
         if (plan.file() != null) {
             plan.file()
                     .nodes()
@@ -70,14 +72,28 @@ public final class OtherServers {
 
     /** Created for the first request, because it has a thread. */
     private static final class LazyClient {
+        private final @Nullable HttpsTrust https;
         private @Nullable HttpClient client;
+
+        LazyClient(@Nullable HttpsTrust https) {
+            this.https = https;
+        }
+
+        /** The beginning of the URLs of a server, whose certificate must then name it. */
+        String origin(NodeId server, HostPort address) {
+            if (https == null) {
+                return "http://" + address;
+            }
+            https.expect(address.host(), address.port(), server);
+            return "https://" + address;
+        }
 
         synchronized HttpClient get() {
             if (client == null) {
-                client = HttpClient.newBuilder()
+                HttpClient.Builder builder = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(CONNECT_LIMIT)
-                        .build();
+                        .connectTimeout(CONNECT_LIMIT);
+                client = (https == null ? builder : builder.sslContext(https.context())).build();
             }
             return client;
         }
@@ -103,9 +119,10 @@ public final class OtherServers {
         if (address == null || request.header(PASSED_ON) != null) {
             return Optional.empty();
         }
+        String origin = client.origin(to, address);
         String query = request.rawQuery() == null ? "" : "?" + request.rawQuery();
         java.net.http.HttpRequest.Builder copy = java.net.http.HttpRequest.newBuilder(
-                        URI.create("http://" + address + prefix + request.rawPath() + query))
+                        URI.create(origin + prefix + request.rawPath() + query))
                 .timeout(ANSWER_LIMIT)
                 .method(
                         request.method(),
@@ -120,7 +137,7 @@ public final class OtherServers {
                 .thenApply(answer ->
                         new HttpResponse(answer.statusCode(), headers(answer.headers()), Bytes.wrap(answer.body())))
                 .exceptionally(failure -> HttpResponse.problem(
-                        HttpResponse.UNAVAILABLE, "node " + to + " does not answer at http://" + address)));
+                        HttpResponse.UNAVAILABLE, "node " + to + " does not answer at " + origin)));
     }
 
     private static Map<String, String> headers(HttpHeaders answer) {

@@ -62,8 +62,8 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
     public ClusterNode node(NodeId id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow(() -> {
             List<NodeId> ids = nodes.stream().map(ClusterNode::id).toList();
-            return new BadInputException(
-                    path + " names no node " + id + ", only " + ids + ": choose one of these with --id, or add it");
+            return BadInputException.of(
+                    "{} names no node {}, only {}: choose one of these with {id}, or add it", path, id, ids);
         });
     }
 
@@ -79,7 +79,7 @@ public record ClusterFile(Path path, List<ClusterNode> nodes) {
             }
             return Json.readObject(Files.readAllBytes(path)).orElseGet(HashMap::new);
         } catch (NoSuchFileException e) {
-            throw new BadInputException("there is no cluster file " + path + ": name one with --config", e);
+            throw BadInputException.causedBy(e, "there is no cluster file {}: name one with {clusterFile}", path);
         } catch (JsonProcessingException e) {
             JsonLocation where = e.getLocation();
             String place = where == null ? "" : " line " + where.getLineNr() + " column " + where.getColumnNr();

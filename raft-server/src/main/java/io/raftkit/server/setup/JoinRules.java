@@ -24,12 +24,12 @@ import javax.crypto.spec.SecretKeySpec;
 public record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAnnouncementNeeded, boolean mayReturn) {
     private static final String ADVICE = "add it with POST /members, and it may join within an hour";
     private static final String NO_TOKEN =
-            "it has no token of the cluster: start it with the members' --admin-token-file or --join-token-file, or ";
-    private static final String OPEN = "; members with --open-join admit every node that can connect";
+            "it has no token of the cluster: start it with the members' {adminTokenFile} or {joinTokenFile}, or {}";
+    private static final String OPEN = "; members with {openJoin} admit every node that can connect";
     private static final String ALGORITHM = "HmacSHA256";
 
     /** Applies the rules, with {@code isRemoved} for the nodes that were removed from the cluster. */
-    public Admission admission(Predicate<NodeId> isRemoved) {
+    public Admission admission(Predicate<NodeId> isRemoved, Spelling spelling) {
         return new Admission() {
             @Override
             public Optional<String> objection(Member applicant, Bytes proof) {
@@ -37,15 +37,18 @@ public record JoinRules(List<byte[]> tokens, boolean isTokenNeeded, boolean isAn
                     return Optional.of("only nodes that were added before may join: " + ADVICE);
                 }
                 if (!mayReturn && isRemoved.test(applicant.id())) {
-                    return Optional.of("it was removed from the cluster: " + ADVICE + OPEN);
+                    return Optional.of(spelling.text("it was removed from the cluster: " + ADVICE + OPEN));
                 }
-                return lacksToken(applicant, proof) ? Optional.of(NO_TOKEN + ADVICE + OPEN) : Optional.empty();
+                return lacksToken(applicant, proof)
+                        ? Optional.of(spelling.text(NO_TOKEN + OPEN, ADVICE))
+                        : Optional.empty();
             }
 
             @Override
             public Optional<String> objectionToReturn(Member applicant, Bytes proof) {
                 return lacksToken(applicant, proof)
-                        ? Optional.of(NO_TOKEN + "re-add it with POST /members/" + applicant.id() + "/readmit" + OPEN)
+                        ? Optional.of(spelling.text(
+                                NO_TOKEN + OPEN, "re-add it with POST /members/" + applicant.id() + "/readmit"))
                         : Optional.empty();
             }
 

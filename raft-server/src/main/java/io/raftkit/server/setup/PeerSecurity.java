@@ -43,8 +43,11 @@ public record PeerSecurity(@Nullable TlsOptions tls, boolean plainText) {
     }
 
     private static BadInputException inPlainText(String action, NodeId self) {
-        return new BadInputException("node " + self + " would " + action + " in plain text: give it --tls-cert,"
-                + " --tls-key and --tls-trust, or --plain-text if every host of the network is trusted");
+        return BadInputException.of(
+                "node {} would {} in plain text: give it {tlsCert}, {tlsKey} and {tlsTrust}, or"
+                        + " {plainText} if every host of the network is trusted",
+                self,
+                action);
     }
 
     /** Sets this protection in the options of a transport. */

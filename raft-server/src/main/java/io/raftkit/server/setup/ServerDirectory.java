@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -24,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The data directory of one server. It contains {@code log}, {@code snapshots}, {@code state} (if it is on disk),
- * {@code owner} (the id of the node and the class of its state machine), {@code removed} (the ids of nodes that were
+ * the {@link OwnerFile}, {@code removed} (the ids of nodes that were
  * removed from the cluster) and {@code lock}. Data from before a recovery is in {@code before-recovery-*}. A host has
  * {@code log}, {@code groups}, {@code uploads}, {@code owner} and {@code lock}.
  *
@@ -33,16 +32,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ServerDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerDirectory.class);
-    private static final String OWNER = "owner";
+    private static final String OWNER = OwnerFile.NAME;
     private static final String PREFIX = "node=";
     private static final String HOST = "host=";
-    private static final String MACHINE = "machine=";
-    private static final String EXAMPLE = "io.raftkit.examples.kv.KeyValueStore";
-
-    /** Classes that do not tell which application they run: RaftKit's wrappers, and proxies. */
-    private static final Pattern WRAPPER =
-            Pattern.compile("io\\.raftkit\\.(StateMachines|typed\\.\\w*ProtocolStateMachine)|.*\\$Proxy[0-9]+");
-
     private static final Pattern OF_HOST = Pattern.compile("host (\\S+) ");
 
     private static final String UNFINISHED = "unfinished import";
@@ -75,25 +67,21 @@ public final class ServerDirectory implements AutoCloseable {
     }
 
     /**
-     * Records the class of the state machine, unless the data is another application's. That one would apply foreign
-     * commands, and its next snapshot would replace the data. Applications are told apart by their packages, so that a
-     * class may be renamed, or replaced by one with its state on disk.
+     * Records the application, unless the data is that of another.
      *
-     * @param former the name of a class whose data this state machine takes over; may be empty
-     * @throws BadInputException if a state machine of another package has used the directory
+     * @param machine the class of its state machine; like the other arguments, it may be empty
+     * @param former the name or class whose data it takes over
+     * @throws BadInputException if another application has used the directory
      */
-    public void claimFor(String name, String former) {
+    public void claimFor(String machine, String application, String former) {
         try {
-            String last = Files.exists(log()) ? machineIn(path) : "";
-            if (!last.equals(former) && isOfApplication(last) && isOfApplication(name) && !inOnePackage(last, name)) {
-                throw new BadInputException(path + " contains the data of " + Endpoint.printable(last)
-                        + ", but this server runs " + name + ": name another directory with --data or, if it"
-                        + " understands those commands and snapshots, set --former-machine to "
-                        + Endpoint.printable(last));
+            OwnerFile last = OwnerFile.in(path);
+            OwnerFile next = new OwnerFile(last.server(), machine, application);
+            if (Files.exists(log()) || !last.application().isEmpty()) {
+                last.requireSameApplication(path, next, former);
             }
-            String wanted = ownerIn(path) + "\n" + MACHINE + name;
-            if (!Files.readString(path.resolve(OWNER)).strip().equals(wanted)) {
-                writeOwner(wanted);
+            if (!next.equals(last)) {
+                next.writeTo(path);
             }
         } catch (IOException e) {
             LOG.warn(
@@ -101,23 +89,6 @@ public final class ServerDirectory implements AutoCloseable {
                     path,
                     ErrorText.of(e)); // a full disk must not stop a start
         }
-    }
-
-    /** Empty if no server has recorded one yet. Only the example server wrote owner files without that line. */
-    private static String machineIn(Path path) throws IOException {
-        return Files.readAllLines(path.resolve(OWNER)).stream()
-                .filter(line -> line.startsWith(MACHINE))
-                .map(line -> line.substring(MACHINE.length()))
-                .findFirst()
-                .orElse(EXAMPLE);
-    }
-
-    private static boolean isOfApplication(String machine) {
-        return !machine.isEmpty() && !WRAPPER.matcher(machine).matches();
-    }
-
-    private static boolean inOnePackage(String one, String other) {
-        return one.substring(0, one.lastIndexOf('.') + 1).equals(other.substring(0, other.lastIndexOf('.') + 1));
     }
 
     /**
@@ -142,13 +113,20 @@ public final class ServerDirectory implements AutoCloseable {
 
     /** Ends an import: the directory now belongs to node {@code id}. */
     public void importedBy(NodeId id) throws IOException {
-        writeOwner(PREFIX + id + "\n" + MACHINE);
+        OwnerFile.of(PREFIX + id).writeTo(path);
     }
 
     private static ServerDirectory open(Path path, String owner, boolean allowsForeignFiles) {
         if (path.toString().isEmpty()) {
-            throw new BadInputException("the name of the data directory is empty: set it with --data");
+            throw BadInputException.of("the name of the data directory is empty: set it with {directory}");
         }
+        ShellSyntax.inNew(path).ifPresent(name -> {
+            throw BadInputException.of(
+                    "{directory} contains {}, which only a shell replaces, so the data would go to {}: write the path"
+                            + " without quotes, ~ and variables or, if you mean that directory, create it first",
+                    name,
+                    path.toAbsolutePath());
+        });
         try {
             requireOwner(path, owner, allowsForeignFiles);
             DurableFiles.createDirectories(path);
@@ -164,16 +142,18 @@ public final class ServerDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             if (e instanceof FileAlreadyExistsException && Files.exists(path)) {
-                throw new BadInputException(path + " is a file: name a directory with --data", e);
+                throw BadInputException.causedBy(e, "{} is a file: name a directory with {directory}", path);
             }
-            throw new BadInputException(
-                    "cannot write the data directory " + path + " (" + ErrorText.of(e)
-                            + "): allow this user to write there, or name another directory with --data",
-                    e);
+            throw BadInputException.causedBy(
+                    e,
+                    "cannot write the data directory {} ({}): allow this user to write there, or name"
+                            + " another directory with {directory}",
+                    path,
+                    ErrorText.of(e));
         }
     }
 
-    /** Warns about a secret that every user of this host can read. */
+    /** Warns about a secret that every user of this machine can read. */
     public static void warnIfReadable(Path secret, String remedy) {
         if (PrivateFiles.isReadableByAll(secret)) {
             LOG.warn("every user of this host can read {}: {}", secret, remedy);
@@ -228,23 +208,34 @@ public final class ServerDirectory implements AutoCloseable {
                         + " restore with an intact file, or delete the directory");
             }
             if (owner.equals(UNFINISHED) && !actual.equals(UNFINISHED)) {
-                throw new BadInputException(path + " contains a server's data: name a new directory with --data");
+                throw BadInputException.of("{} contains a server's data: name a new directory with {directory}", path);
             }
             if (isOfServer(actual) && actual.startsWith(HOST) != owner.startsWith(HOST)) {
-                throw new BadInputException(path + " belongs to " + described(actual) + ", but this is "
-                        + described(owner) + ": a lone node and a host of groups keep different files, so name another"
-                        + " directory with --data. A backup takes the data from one to the other");
+                throw BadInputException.of(
+                        "{} belongs to {}, but this is {}: a lone node and a host of groups keep different"
+                                + " files, so name another directory with {directory}. A backup takes the data from"
+                                + " one to the other",
+                        path,
+                        described(actual),
+                        described(owner));
             }
             if (!actual.equals(owner)) {
-                throw new BadInputException(path + " belongs to " + described(actual) + ", but this is "
-                        + described(owner) + ": name another directory with --data, or the right --id");
+                throw BadInputException.of(
+                        "{} belongs to {}, but this is {}: name another directory with {directory}, or the"
+                                + " right {id}",
+                        path,
+                        described(actual),
+                        described(owner));
             }
         } else if (!allowsForeignFiles) {
             List<String> foreign =
                     names(path).stream().filter(ServerDirectory::isForeign).toList();
             if (!foreign.isEmpty()) {
-                throw new BadInputException(path + " contains files of another program, such as '"
-                        + Endpoint.printable(foreign.get(0)) + "': name an empty or new directory with --data");
+                throw BadInputException.of(
+                        "{} contains files of another program, such as '{}': name an empty or new directory"
+                                + " with {directory}",
+                        path,
+                        Endpoint.printable(foreign.get(0)));
             }
         }
     }
@@ -276,7 +267,7 @@ public final class ServerDirectory implements AutoCloseable {
     }
 
     private static String ownerIn(Path path) throws IOException {
-        return Files.readString(path.resolve(OWNER)).lines().findFirst().orElse("");
+        return OwnerFile.in(path).server();
     }
 
     private static String described(String owner) {
@@ -330,28 +321,18 @@ public final class ServerDirectory implements AutoCloseable {
         try {
             return DirectoryLock.take(path.resolve("lock"));
         } catch (StorageException e) {
-            throw new BadInputException(
-                    path + " is in use by a running server: stop that server, or name another directory with --data",
-                    e);
+            throw BadInputException.causedBy(
+                    e,
+                    "{} is in use by a running server: stop that server, or name another directory with"
+                            + " {directory}",
+                    path);
         }
     }
 
     private void claim(String owner) throws IOException {
         if (!Files.exists(path.resolve(OWNER))) {
-            writeOwner(owner + "\n" + MACHINE);
+            OwnerFile.of(owner).writeTo(path);
         }
-    }
-
-    private void writeOwner(String owner) throws IOException {
-        Path draft = path.resolve(OWNER + ".new");
-        Files.writeString(
-                draft,
-                owner + "\n",
-                StandardOpenOption.CREATE,
-                StandardOpenOption.TRUNCATE_EXISTING,
-                StandardOpenOption.WRITE,
-                StandardOpenOption.SYNC);
-        DurableFiles.rename(draft, path.resolve(OWNER));
     }
 
     /**
@@ -364,7 +345,7 @@ public final class ServerDirectory implements AutoCloseable {
         boolean isUnfinished =
                 Files.exists(path.resolve(OWNER)) && ownerIn(path).equals(UNFINISHED);
         if (isUnfinished || !Files.isDirectory(path.resolve("log"))) {
-            throw new BadInputException(path + " contains no server's data: name a data directory with --data");
+            throw BadInputException.of("{} contains no server's data: name a data directory with {directory}", path);
         }
         if (hostIn(path) != null) {
             throw new BadInputException(path + " belongs to a host of groups, and this works only for a lone node: back"
@@ -376,7 +357,9 @@ public final class ServerDirectory implements AutoCloseable {
     /** Whether one of these classes is the state machine of the directory. False without a readable owner file. */
     public static boolean isOfOneOf(Path path, Class<?>... machines) {
         try {
-            return Stream.of(machines).map(Class::getName).anyMatch(machineIn(path)::equals);
+            return Stream.of(machines)
+                    .map(Class::getName)
+                    .anyMatch(OwnerFile.in(path).machine()::equals);
         } catch (IOException e) {
             return false;
         }

@@ -46,8 +46,11 @@ public record ServerPlan(
         List<Endpoint> others = new ArrayList<>(members);
         int own = members.stream().map(Endpoint::id).toList().indexOf(id);
         if (own < 0) {
-            throw new BadInputException("node " + id + " is not among the members " + members
-                    + ": choose one of these with --id, or add it to a running cluster with --join and --addr");
+            throw BadInputException.of(
+                    "node {} is not among the members {}: choose one of these with {id}, or add it to a"
+                            + " running cluster with {join} and {address}",
+                    id,
+                    members);
         }
         Endpoint self = others.remove(own);
         return new ServerPlan(new ClusterNode(self, null, null), others, false, null);
@@ -65,11 +68,10 @@ public record ServerPlan(
             try {
                 other = seen.put(Addresses.parse(member.address()), member);
             } catch (IllegalArgumentException e) {
-                throw new BadInputException("--members has " + member + ": " + e.getMessage(), e);
+                throw BadInputException.causedBy(e, "{members} has {}: {}", member, String.valueOf(e.getMessage()));
             }
             if (other != null) {
-                throw new BadInputException(
-                        "--members has " + other + " and " + member + " at the same address: change one");
+                throw BadInputException.of("{members} has {} and {} at the same address: change one", other, member);
             }
         }
     }
@@ -85,8 +87,10 @@ public record ServerPlan(
         for (String text : through) {
             Endpoint node = node(text);
             if (node.id().equals(self.id())) {
-                throw new BadInputException("--join " + text + " is node " + self.id()
-                        + " itself: name members of the cluster, or choose another --id");
+                throw BadInputException.of(
+                        "{join} {} is node {} itself: name members of the cluster, or choose another {id}",
+                        text,
+                        self.id());
             }
             others.add(node);
         }
@@ -103,7 +107,7 @@ public record ServerPlan(
                     NodeId.of(text.substring(0, separator)),
                     Addresses.parse(text.substring(separator + 1)).toString());
         } catch (IllegalArgumentException e) {
-            throw new BadInputException("--join " + text + ": " + e.getMessage(), e);
+            throw BadInputException.causedBy(e, "{join} {}: {}", text, String.valueOf(e.getMessage()));
         }
     }
 
@@ -113,19 +117,25 @@ public record ServerPlan(
     }
 
     /** Says that the address of a field of the cluster file, or of the setting of that name, is not available. */
-    public String cannotListen(String field, HostPort address, IOException cause) {
-        return "node " + self.id() + " cannot listen on " + address + " (" + cause.getMessage()
-                + "): stop the process that uses the port, or " + choosingAnother(field);
+    public Explanation cannotListen(String field, HostPort address, IOException cause) {
+        return Explanation.of(
+                "node {} cannot listen on {} ({}): stop the process that uses the port, or {}",
+                self.id(),
+                address,
+                String.valueOf(cause.getMessage()),
+                choosingAnother(field));
     }
 
     /** Advice how to choose another address. */
-    String choosingAnother(String field) {
+    Explanation choosingAnother(String field) {
         boolean isOfMember = field.equals("addr") && !joins;
+        String setting = isOfMember ? "members" : field.equals("addr") ? "address" : field;
+        Explanation bySetting = Explanation.of("choose another with {}", Explanation.naming(setting));
         if (file == null || field.equals("listen")) {
-            return "choose another with --" + (isOfMember ? "members" : field);
+            return bySetting;
         }
-        String inFile = "change \"" + field + "\" of node " + self.id() + " in " + file.path();
-        return isOfMember ? inFile : "choose another with --" + field + ", or " + inFile;
+        Explanation inFile = Explanation.of("change \"{}\" of node {} in {}", field, self.id(), file.path());
+        return isOfMember ? inFile : Explanation.of("{}, or {}", bySetting, inFile);
     }
 
     /** Advice how to add this node to a cluster whose members do not include it. */

@@ -10,7 +10,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The tokens in a file, one a line. It has several during a rotation. No message contains one. */
+/** The tokens in a file, one a line; {@code #} begins a comment. It has several during a rotation. No message contains one. */
 public final class TokenFile {
     private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
 
@@ -20,7 +20,8 @@ public final class TokenFile {
     private static final int MIN_CHARACTERS = 16;
     private static final int MAX_BYTES = 4096;
 
-    private final String flag;
+    private final Explanation setting;
+    private final boolean hasComments;
     private final Path file;
     private volatile List<String> tokens;
 
@@ -30,72 +31,95 @@ public final class TokenFile {
     /**
      * Reads the file.
      *
-     * @param flag the setting that names it
+     * @param setting the name of the setting that names it
+     * @param hasComments false if a token may begin with {@code #}
      * @throws BadInputException if it cannot be read or has no valid token
      */
-    public TokenFile(String flag, Path file) {
-        this.flag = flag;
+    public TokenFile(String setting, Path file, boolean hasComments) {
+        this.setting = Explanation.naming(setting);
         this.file = file;
-        this.tokens = read();
+        this.hasComments = hasComments;
+        String text = read();
+        this.tokens = entries(text, hasComments);
+        requireValid(text);
         ServerDirectory.warnIfReadable(file, "chmod 600 " + file);
     }
 
-    /** The tokens in the order of the file; at least one. */
+    /** The tokens in the order of the file; none if all were commented out since the start. */
     public List<String> tokens() {
         return tokens;
     }
 
-    /** Reads the file again. While it is missing or malformed, the earlier tokens stay. */
-    public synchronized void reload() {
+    /**
+     * Reads the file again. A file that is missing, or has nothing of a token in it, may be half written, so the earlier
+     * tokens stay. Otherwise only its valid lines count: a slip in one line must not keep a revoked token in force.
+     */
+    public synchronized void reload(Spelling spelling) {
         try {
-            List<String> now = read();
-            if (!now.equals(tokens)) {
-                LOG.info("{} has changed, and has {} token(s)", file, now.size());
+            String text = read();
+            List<String> valid = entries(text, hasComments).stream()
+                    .filter(TokenFile::isToken)
+                    .toList();
+            boolean isMeant =
+                    !valid.isEmpty() || text.contains("#") || tokens.stream().anyMatch(text::contains);
+            if (isMeant && !valid.equals(tokens)) {
+                LOG.info("{} has changed, and has {} token(s)", file, valid.size());
+                tokens = valid;
             }
-            tokens = now;
+            requireValid(text);
             isBroken = false;
         } catch (BadInputException e) {
             if (!isBroken) {
-                LOG.warn("the earlier tokens stay in force: {}", e.getMessage());
+                LOG.warn(
+                        "{} token(s) stay in force, but the server would not start again: {}",
+                        tokens.size(),
+                        e.explanation().in(spelling));
             }
             isBroken = true;
         }
     }
 
-    private List<String> read() {
+    private String read() {
         try {
             if (Files.size(file) > MAX_BYTES) {
-                throw new BadInputException(flag + " " + file + " has more than " + MAX_BYTES + " bytes");
+                throw BadInputException.of("{} {} has more than {} bytes", setting, file, MAX_BYTES);
             }
-            List<String> lines = Files.readString(file)
-                    .replace(BYTE_ORDER_MARK, "")
-                    .lines()
-                    .map(String::strip)
-                    .filter(line -> !line.isEmpty())
-                    .toList();
-            if (lines.isEmpty() || !lines.stream().allMatch(TokenFile::isToken)) {
-                throw new BadInputException(
-                        flag + " " + file + " must contain one token a line, of at least " + MIN_CHARACTERS
-                                + " characters without spaces, for instance the output of 'openssl rand -hex 32'");
-            }
-            return lines;
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8); // a comment may have any encoding
         } catch (IOException e) {
-            throw new BadInputException(flag + " " + file + " cannot be read: " + ErrorText.of(e), e);
+            throw BadInputException.causedBy(e, "{} {} cannot be read: {}", setting, file, ErrorText.of(e));
+        }
+    }
+
+    /** The lines of a token file that are not empty, without their comments. */
+    public static List<String> entries(String text, boolean hasComments) {
+        return text.replace(BYTE_ORDER_MARK, "")
+                .lines()
+                .map(line -> (hasComments ? line.replaceFirst("(^|\\s)#.*", "") : line).strip())
+                .filter(line -> !line.isEmpty())
+                .toList();
+    }
+
+    private void requireValid(String text) {
+        List<String> lines = entries(text, hasComments);
+        if (lines.isEmpty() && text.contains("#")) {
+            throw BadInputException.of(
+                    "{} {} has only comments: add a token or, if yours begins with #, set {hashInTokens}",
+                    setting,
+                    file);
+        }
+        if (lines.isEmpty() || !lines.stream().allMatch(TokenFile::isToken)) {
+            throw BadInputException.of(
+                    "{} {} must contain one token a line, of at least {} characters without spaces, for instance the"
+                            + " output of 'openssl rand -hex 32'",
+                    setting,
+                    file,
+                    MIN_CHARACTERS);
         }
     }
 
     private static boolean isToken(String line) {
-        return line.length() >= MIN_CHARACTERS && line.chars().noneMatch(Character::isWhitespace);
-    }
-
-    /** Whether the file has this token. All comparisons run in constant time, so that timing reveals nothing. */
-    public boolean contains(String presented) {
-        byte[] digest = digest(presented);
-        boolean isFound = false;
-        for (String token : tokens) {
-            isFound |= MessageDigest.isEqual(digest(token), digest);
-        }
-        return isFound;
+        return line.length() >= MIN_CHARACTERS
+                && line.chars().noneMatch(each -> Character.isWhitespace(each) || each == '\uFFFD');
     }
 
     /** The SHA-256 of a token. */

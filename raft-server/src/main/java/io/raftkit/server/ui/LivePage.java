@@ -6,6 +6,7 @@ import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.routes.Failures;
+import io.raftkit.server.routes.RouteRoles;
 import io.raftkit.server.setup.Json;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,11 +37,6 @@ public final class LivePage implements RequestHandler {
         this.others = others;
     }
 
-    /** Whether this handler serves the path. A path with an equals sign is the application's. */
-    private static boolean includes(String path) {
-        return path.indexOf('=') < 0 && (isPage(path) || path.startsWith(PAGE + "/"));
-    }
-
     /** Whether the path is the page itself, which contains no data. */
     private static boolean isPage(String path) {
         return path.equals(PAGE);
@@ -59,7 +55,9 @@ public final class LivePage implements RequestHandler {
     @Override
     public CompletableFuture<HttpResponse> route(HttpRequest request) {
         String path = request.rawPath();
-        return includes(path) ? answer(path, request).exceptionally(Failures::response) : others.route(request);
+        return RouteRoles.isOfLivePage(path)
+                ? answer(path, request).exceptionally(Failures::response)
+                : others.route(request);
     }
 
     private CompletableFuture<HttpResponse> answer(String path, HttpRequest request) {

@@ -2,16 +2,19 @@ package io.raftkit.server.ui;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.raftkit.client.access.AccessPolicy;
 import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.server.engine.HttpApi;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
-import io.raftkit.server.routes.AccessTokens;
 import io.raftkit.server.routes.Health;
+import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.server.setup.Json;
+import io.raftkit.server.setup.Spelling;
 import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
 import java.time.Duration;
@@ -45,7 +48,11 @@ public final class LiveServer implements AutoCloseable {
      */
     public static LiveServer start(int port, LiveCluster cluster) throws IOException {
         LiveServer server = new LiveServer(port, cluster);
-        AccessTokens tokens = new AccessTokens(null, null, new HostPort(Addresses.LOOPBACK, port), false, text -> text);
+        HttpAuthorizer tokens = new HttpAuthorizer(
+                new AccessPolicy(NodeId.of("demo"), Map.of(), null),
+                new HostPort(Addresses.LOOPBACK, port),
+                new HttpAuthorizer.Options(false, false, false),
+                Spelling.FLAGS);
         NodeHealth healthy = new NodeHealth(true, true, Duration.ZERO, "");
         server.http.serve(
                 new LivePage(server.new Nodes(), new NotFound()),

@@ -11,8 +11,8 @@ import io.raftkit.model.Bytes;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.routes.Access;
-import io.raftkit.server.routes.AccessTokens;
 import io.raftkit.server.routes.FixedAdministration;
+import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.routes.ServerRoutes;
 import io.raftkit.server.routes.Values;
 import io.raftkit.server.setup.Addresses;
@@ -47,7 +47,7 @@ class HttpConnectionTest {
     @TempDir
     private Path directory;
 
-    private EmbeddedChannel connect(AccessTokens tokens) {
+    private EmbeddedChannel connect(HttpAuthorizer tokens) {
         EmbeddedChannel connected = new EmbeddedChannel();
         connected
                 .pipeline()

@@ -16,17 +16,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What browsers send to a server on loopback that asks for no token. */
 class WebPagesTest {
-    private final AccessTokens tokens = Access.read(null, null, new HostPort(Addresses.LOOPBACK, 8001), false);
+    private final HttpAuthorizer tokens = Access.read(null, null, new HostPort(Addresses.LOOPBACK, 8001), false);
 
     /** The status of the refusal of {@code METHOD /path Header=value ..}; 0 if the request is allowed. */
-    private static int status(AccessTokens tokens, String request) {
+    private static int status(HttpAuthorizer tokens, String request) {
         String[] parts = request.split(" ", -1);
         Map<String, String> headers = new HashMap<>(Map.of("host", "localhost:8001"));
         for (int i = 2; i < parts.length; i++) {
             String[] header = parts[i].split("=", 2);
             headers.put(header[0].toLowerCase(Locale.ROOT), header[1]);
         }
-        return tokens.refusal(new HttpRequest(parts[0], parts[1], null, headers, Bytes.EMPTY))
+        return tokens.refusal(new HttpRequest(parts[0], parts[1], null, headers, Bytes.EMPTY), "here")
                 .map(HttpResponse::status)
                 .orElse(0);
     }
@@ -69,14 +69,14 @@ class WebPagesTest {
     void refusalNamesTheSettingsThatAllowTheRequest() {
         HttpRequest request = new HttpRequest("POST", "/a=b", null, Map.of("origin", "null"), Bytes.EMPTY);
 
-        assertThat(tokens.refusal(request).orElseThrow().body().toUtf8())
+        assertThat(tokens.refusal(request, "here").orElseThrow().body().toUtf8())
                 .contains("--client-token-file", "--open-http")
                 .hasLineCount(1);
     }
 
     @Test
     void openServerServesEveryPageAndName() {
-        AccessTokens open = Access.read(null, null, new HostPort(Addresses.LOOPBACK, 8001), true);
+        HttpAuthorizer open = Access.read(null, null, new HostPort(Addresses.LOOPBACK, 8001), true);
 
         assertThat(status(open, "POST /a=b Sec-Fetch-Site=cross-site")).isZero();
         assertThat(status(open, "GET / Host=some.page.test")).isZero();
@@ -84,7 +84,7 @@ class WebPagesTest {
 
     @Test
     void serverForOtherHostsHasNamesThatItDoesNotKnow() {
-        AccessTokens remote = Access.read(null, null, new HostPort("0.0.0.0", 8001), false);
+        HttpAuthorizer remote = Access.read(null, null, new HostPort("0.0.0.0", 8001), false);
 
         assertThat(status(remote, "GET / Host=node1.test")).isZero();
         assertThat(status(remote, "POST /a=b Host=node1.test Origin=http://node1.test"))

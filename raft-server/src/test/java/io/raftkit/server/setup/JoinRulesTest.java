@@ -21,7 +21,7 @@ class JoinRulesTest {
     private static final byte[] JOIN = "join".getBytes(StandardCharsets.UTF_8);
 
     private static Admission rules(List<byte[]> tokens) {
-        return new JoinRules(tokens, true, false, false).admission(id -> id.equals(NodeId.of("7")));
+        return new JoinRules(tokens, true, false, false).admission(id -> id.equals(NodeId.of("7")), Spelling.FLAGS);
     }
 
     private static boolean admits(Admission members, Admission applicant, Member self) {
@@ -36,7 +36,10 @@ class JoinRulesTest {
         assertThat(admits(members, rules(List.of(JOIN)), NINE)).isTrue();
         assertThat(admits(members, rules(List.of("other".getBytes(StandardCharsets.UTF_8))), NINE))
                 .isFalse();
-        assertThat(admits(members, new JoinRules(List.of(), false, false, true).admission(id -> false), NINE))
+        assertThat(admits(
+                        members,
+                        new JoinRules(List.of(), false, false, true).admission(id -> false, Spelling.FLAGS),
+                        NINE))
                 .isFalse();
         assertThat(members.objection(NINE, Bytes.EMPTY).orElseThrow())
                 .contains("--admin-token-file", "--join-token-file", "POST /members");
@@ -63,7 +66,7 @@ class JoinRulesTest {
 
     @Test
     void memberWithAnEmptyDiskNeedsATokenButNoAnnouncement() {
-        Admission members = new JoinRules(List.of(ADMIN), true, true, false).admission(id -> false);
+        Admission members = new JoinRules(List.of(ADMIN), true, true, false).admission(id -> false, Spelling.FLAGS);
 
         assertThat(members.objection(NINE, members.proof(NINE))).isPresent();
         assertThat(members.objectionToReturn(NINE, members.proof(NINE))).isEmpty();

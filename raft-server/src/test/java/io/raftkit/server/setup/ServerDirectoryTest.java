@@ -9,9 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ServerDirectoryTest {
     @TempDir
@@ -82,9 +85,60 @@ class ServerDirectoryTest {
                 .hasMessageContaining("cannot write the data directory");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"'/volume'", "~/data", "${HOME}/data", "$HOME/data", "data/$(POD)", "node-$ID", "%APPDATA%/a"})
+    void pathThatNeedsAShellIsCreatedOnlyByItsUser(String text) throws IOException {
+        Path path = root.resolve(text);
+
+        assertThatThrownBy(() -> ServerDirectory.open(path, NodeId.of("1"), false))
+                .hasMessageContainingAll("only a shell replaces", "create it first");
+        assertThatThrownBy(() -> ServerDirectory.openForImport(path)).hasMessageContaining("only a shell replaces");
+        assertThat(names()).isEmpty();
+
+        ServerDirectory.open(Files.createDirectories(path), NodeId.of("1"), false)
+                .close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Ann's data", "PROGRA~1", "c$", "Outer$Inner", "a%20b%20c", "(old)"})
+    void otherUnusualNamesAreCreated(String name) throws IOException {
+        ServerDirectory.open(root.resolve(name), NodeId.of("1"), false).close();
+
+        assertThat(names()).containsExactly(name);
+    }
+
+    @Test
+    void recordedNameDecidesInPlaceOfTheClass() throws IOException {
+        use("com.bank.Accounts", "");
+        assertThatThrownBy(() -> use("com.shop.Orders", "shop", "")).hasMessageContaining("data of com.bank.Accounts");
+        use("com.bank.Accounts", "bank", "");
+        use("org.moved.Accounts", "bank", "");
+
+        assertThatThrownBy(() -> use("org.moved.Accounts", "")).hasMessageContaining("--application-name");
+        assertThatThrownBy(() -> use("org.moved.Accounts", "shop", ""))
+                .hasMessageContaining("--former-machine to bank");
+        use("org.moved.Accounts", "savings", "bank");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"com.bank.Main", "java.util.function.Consumer"})
+    void lambdaOpensADirectoryThatRecordsTheClassOfAnEarlierOne(String earlier) throws IOException {
+        Consumer<String> setup = group -> {};
+        use(earlier, "");
+
+        use(OwnerFile.classOf(setup.andThen(setup)), "");
+
+        assertThat(root.resolve("owner")).hasContent("node=1\nmachine=");
+    }
+
     private void use(String machine, String former) throws IOException {
+        use(machine, "", former);
+    }
+
+    private void use(String machine, String name, String former) throws IOException {
         try (ServerDirectory directory = ServerDirectory.open(root, NodeId.of("1"), false)) {
-            directory.claimFor(machine, former);
+            directory.claimFor(machine, name, former);
             Files.createDirectories(directory.log());
         }
     }

@@ -28,9 +28,9 @@ class ServerPlanTest {
         assertThat(plan.self()).isEqualTo(node(2));
         assertThat(plan.others()).containsExactly(Endpoint.parse("1=127.0.0.1:6001"));
         assertThat(plan.joins()).isFalse();
-        assertThat(plan.choosingAnother("addr")).isEqualTo("change \"addr\" of node 2 in cluster.json");
+        assertThat(plan.choosingAnother("addr")).hasToString("change \"addr\" of node 2 in cluster.json");
         assertThat(plan.choosingAnother("http"))
-                .isEqualTo("choose another with --http, or change \"http\" of node 2 in cluster.json");
+                .hasToString("choose another with --http, or change \"http\" of node 2 in cluster.json");
     }
 
     @Test
@@ -46,7 +46,7 @@ class ServerPlanTest {
         ServerPlan plan = ServerPlan.joining(NEW, List.of("1=:6001", "2=host2:6002"));
         assertThat(plan.others()).containsExactly(Endpoint.parse("1=127.0.0.1:6001"), Endpoint.parse("2=host2:6002"));
         assertThat(plan.joins()).isTrue();
-        assertThat(plan.choosingAnother("http")).isEqualTo("choose another with --http");
+        assertThat(plan.choosingAnother("http")).hasToString("choose another with --http");
     }
 
     @ParameterizedTest

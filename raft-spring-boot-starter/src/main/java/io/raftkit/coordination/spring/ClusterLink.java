@@ -51,7 +51,7 @@ final class ClusterLink implements AutoCloseable {
     static ClusterLink start(
             @Nullable StateMachine own, Consumer<RaftServerBuilder> settings, Duration sessionTimeout) {
         try {
-            RaftServerBuilder server = RaftServer.builder();
+            RaftServerBuilder server = RaftServer.builder().settingNames(NodeProperties::nameOf);
             StateMachines machines = StateMachines.of("coordination", Coordination.stateMachine());
             if (own != null) {
                 machines = machines.and(APPLICATION, own, APPLICATION_SINCE);
@@ -64,7 +64,7 @@ final class ClusterLink implements AutoCloseable {
         } catch (SetupException e) {
             throw e;
         } catch (IllegalArgumentException | RaftException e) {
-            throw NodeProperties.refused(e);
+            throw new SetupException(String.valueOf(e.getMessage()), e);
         }
     }
 

@@ -29,6 +29,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param adminTokenFile File with the tokens that allow all requests at the client port and HTTP, and joining.
  * @param clientTokenFile File with the tokens that allow all requests except administration.
  * @param joinTokenFile File with the tokens that allow joining.
+ * @param readTokenFile File with the tokens that allow reading.
+ * @param monitorTokenFile File with the tokens that allow only status and metrics.
  * @param servers Client ports of the cluster, each as id=host:port, for an application without a node.
  * @param client How an application without a node identifies itself.
  * @param tls Certificates. Without them, only loopback addresses are allowed.
@@ -60,6 +62,8 @@ record CoordinationProperties(
         @Nullable String adminTokenFile,
         @Nullable String clientTokenFile,
         @Nullable String joinTokenFile,
+        @Nullable String readTokenFile,
+        @Nullable String monitorTokenFile,
         @DefaultValue List<String> servers,
         @DefaultValue Client client,
         @Nullable Tls tls,

@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,29 +24,10 @@ import org.springframework.util.StringUtils;
 final class NodeProperties {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProperties.class);
     private static final Pattern POD = Pattern.compile("([^.]+)-([0-9]{1,6})(?:\\..*)?");
-    private static final Pattern SETTING = Pattern.compile("'([a-z][A-Za-z]+)'");
 
-    /** The properties for the settings that a server names in its refusals. */
-    private static final Map<String, String> PROPERTIES = Map.ofEntries(
-            Map.entry("id", "id"),
-            Map.entry("members", "members"),
-            Map.entry("clusterFile", "cluster-file"),
-            Map.entry("join", "join"),
-            Map.entry("address", "address"),
-            Map.entry("listen", "listen"),
-            Map.entry("clients", "clients"),
-            Map.entry("http", "http"),
-            Map.entry("directory", "directory"),
-            Map.entry("plainText", "plain-text"),
-            Map.entry("tlsCert", "tls.certificate"),
-            Map.entry("tlsKey", "tls.key"),
-            Map.entry("tlsTrust", "tls.trust"),
-            Map.entry("adminTokenFile", "admin-token-file"),
-            Map.entry("clientTokenFile", "client-token-file"),
-            Map.entry("joinTokenFile", "join-token-file"),
-            Map.entry("openAdmin", "settings.open-admin"),
-            Map.entry("openJoin", "settings.open-join"),
-            Map.entry("openHttp", "settings.open-http"));
+    /** The properties that are not named like the setting of the server. */
+    private static final Map<String, String> RENAMED =
+            Map.of("tlsCert", "tls.certificate", "tlsKey", "tls.key", "tlsTrust", "tls.trust");
 
     private NodeProperties() {}
 
@@ -110,6 +93,8 @@ final class NodeProperties {
         put(all, "admin-token-file", given.adminTokenFile());
         put(all, "client-token-file", given.clientTokenFile());
         put(all, "join-token-file", given.joinTokenFile());
+        put(all, "read-token-file", given.readTokenFile());
+        put(all, "monitor-token-file", given.monitorTokenFile());
     }
 
     private static String directory(CoordinationProperties given) {
@@ -181,12 +166,11 @@ final class NodeProperties {
         });
     }
 
-    /** The refusal of a server, with the names of the properties in place of its settings. */
-    static SetupException refused(RuntimeException refusal) {
-        String text = SETTING.matcher(String.valueOf(refusal.getMessage())).replaceAll(setting -> {
-            String property = PROPERTIES.get(setting.group(1));
-            return property == null ? setting.group() : SetupException.property(property);
-        });
-        return new SetupException(text, refusal);
+    /** The property for a setting of the server. */
+    static String nameOf(String setting) {
+        String dashed = setting.replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
+        boolean hasOwn = Stream.of(CoordinationProperties.class.getRecordComponents())
+                .anyMatch(property -> property.getName().equals(setting));
+        return SetupException.property(RENAMED.getOrDefault(setting, hasOwn ? dashed : "settings." + dashed));
     }
 }

@@ -40,6 +40,7 @@ class PropertiesIT {
         id=n1 members=nonsense                      | raftkit.coordination.members:
         id=n1 members=n2=127.0.0.1:7000             | n1
         id=n1 members=n1=0.0.0.0:7000               | raftkit.coordination.plain-text
+        id=n1 members=n1=:1 settings.keep=0         | raftkit.coordination.settings.keep must be at least 1
         id=n1 tls.certificate=a.pem                 | raftkit.coordination.tls.trust is missing
         id=n1 tls.bundle=none                       | raftkit.coordination.tls.bundle:
         id=n1 servers=n1=:7100                      | without a node

@@ -30,6 +30,7 @@ import io.raftkit.model.RequestId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.Suffrage;
 import io.raftkit.server.setup.JoinRules;
+import io.raftkit.server.setup.Spelling;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
@@ -66,7 +67,7 @@ class NodeCallersIT {
     private static final NodeId REMOVED = NodeId.of("3");
     private static final JoinRules RULES =
             new JoinRules(List.of(Bytes.utf8("the join token").toByteArray()), true, false, false);
-    private static final Admission WITH_TOKEN = RULES.admission(REMOVED::equals);
+    private static final Admission WITH_TOKEN = RULES.admission(REMOVED::equals, Spelling.FLAGS);
 
     private final X509Bundle authority = authority();
     private final Endpoint one = LoopbackPorts.endpoint(ONE);

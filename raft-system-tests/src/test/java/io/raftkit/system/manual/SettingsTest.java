@@ -12,8 +12,9 @@ import io.raftkit.client.ClientPortOptions;
 import io.raftkit.model.HostLimits;
 import io.raftkit.model.Levels;
 import io.raftkit.model.RaftConfig;
-import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
+import io.raftkit.server.settings.Settings;
+import io.raftkit.server.settings.TextSources;
 import io.raftkit.storage.mapdb.MapDbOptions;
 import io.raftkit.storage.mapdb.MapDbState;
 import io.raftkit.storage.rocksdb.RocksDbOptions;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -45,12 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class SettingsTest {
     /** The fields that are not named like their setting. */
-    private static final Map<String, String> FIELDS = Map.of(
-            "nonBlocking", "isNonBlocking",
-            "inMemory", "isInMemory",
-            "foreignFiles", "allowsForeignFiles",
-            "announcedOnly", "isAnnouncedOnly",
-            "openHttp", "isHttpOpen");
+    private static final Map<String, String> FIELDS = Map.of("nonBlocking", "isNonBlocking");
 
     static Stream<Arguments> records() {
         return Stream.of(
@@ -110,7 +107,7 @@ class SettingsTest {
         listed.addAll(List.of("data", "config", "addr")); // aliases
         listed.removeAll(Set.of("tls", "volumes")); // objects, not texts
 
-        Map<?, ?> taken = (Map<?, ?>) constant(Class.forName("io.raftkit.server.ServerSettings"), "ALL");
+        Map<?, ?> taken = (Map<?, ?>) constant(TextSources.class, "ALL");
 
         assertThat(taken.keySet().stream().map(String::valueOf))
                 .containsExactlyInAnyOrderElementsOf(listed.stream()
@@ -118,10 +115,21 @@ class SettingsTest {
                         .toList());
     }
 
+    @ParameterizedTest
+    @CsvSource({"Server, 13", "Snapshots on disk, 2"})
+    void serverHasTheDefaultsOfItsSections(String heading, int least) throws IOException {
+        SettingsTable table = new SettingsTable(heading);
+        Map<String, String> defaults = new HashMap<>();
+        Settings.all().forEach(each -> defaults.put(each.name(), SettingsTable.text(each.name(), each.initial())));
+        defaults.keySet().retainAll(table.names());
+        defaults.values().removeIf(String::isEmpty);
+
+        assertThat(defaults).hasSizeGreaterThanOrEqualTo(least);
+        assertThat(table.defaults()).containsAllEntriesOf(defaults);
+    }
+
     static Stream<Arguments> instances() {
         return Stream.of(
-                Arguments.of("Server", RaftServer.builder(), 8),
-                Arguments.of("Snapshots on disk", RaftServer.builder(), 2),
                 Arguments.of("Node builder", RaftNode.builder(), 3),
                 Arguments.of("Host builder", RaftHost.builder(), 1),
                 Arguments.of("Client", ClientOptions.DEFAULTS, 3),

@@ -63,6 +63,7 @@ class ReleasedTestsIT {
         ProcessBuilder junit = OtherJvm.of(
                 classPath(release.build(), module),
                 "-ea",
+                "-Dio.raftkit.showRouteFailures=true", // reopens a closed hole, on which a test relies
                 ConsoleLauncher.class.getName(),
                 "execute",
                 "--disable-ansi-colors",

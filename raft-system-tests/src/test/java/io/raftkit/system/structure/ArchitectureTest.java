@@ -227,6 +227,8 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("io.raftkit.cli.backup.ProgressBar") // the commands print through picocli
+                .and()
+                .doNotHaveFullyQualifiedName("io.raftkit.server.ServerMain")
                 .should(ACCESS_STANDARD_STREAMS)
                 .check(LIBRARIES);
     }

@@ -11,6 +11,7 @@ import io.raftkit.transport.netty.tls.Pkcs12File;
 import io.raftkit.transport.netty.tls.ReloadingCertificates;
 import io.raftkit.transport.netty.tls.TlsContexts;
 import io.raftkit.transport.netty.tls.TlsSecurity;
+import io.raftkit.transport.netty.tls.WithClientAuthorities;
 import io.raftkit.transport.netty.wire.NettyLibrary;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.nio.file.Path;
@@ -110,6 +111,26 @@ public final class TlsOptions {
     }
 
     /**
+     * Lets a client port also accept the certificates of these authorities. The transport does not, so their holders
+     * cannot pass as members. The file is read again with the others.
+     *
+     * @param authorities a PEM file with authorities that the members do not trust
+     * @throws IllegalArgumentException for options from {@link #of}
+     */
+    public TlsOptions clientTrust(Path authorities) {
+        if (source == null) {
+            throw new IllegalArgumentException("with TlsOptions.of, the application decides whom to trust:"
+                    + " give the client port options of its own");
+        }
+        return new TlsOptions(
+                new WithClientAuthorities(ofMembers(source), authorities), null, null, openSsl, reloadPeriod);
+    }
+
+    private static CredentialSource ofMembers(CredentialSource source) {
+        return source instanceof WithClientAuthorities wider ? wider.own() : source;
+    }
+
+    /**
      * How often certificates are read again.
      *
      * @param period 10 ms to 1 day
@@ -134,7 +155,8 @@ public final class TlsOptions {
             NodeId self, Duration handshakeTimeout, TransportLog log, ThreadFactory threads, boolean isBetweenNodes) {
         log.info(toString());
         if (source != null) {
-            ReloadingCertificates certificates = new ReloadingCertificates(source, openSsl, self, isBetweenNodes, log);
+            ReloadingCertificates certificates = new ReloadingCertificates(
+                    isBetweenNodes ? ofMembers(source) : source, openSsl, self, isBetweenNodes, log);
             certificates.reloadEvery(reloadPeriod, threads);
             return new TlsSecurity(certificates, handshakeTimeout);
         }

@@ -7,7 +7,7 @@ import java.security.GeneralSecurityException;
 import java.util.Optional;
 
 /** Where {@link ReloadingCertificates} reads from. {@code toString} names the place for messages, without secrets. */
-public sealed interface CredentialSource permits PemFiles, Pkcs12File, ManagerFactories {
+public sealed interface CredentialSource permits PemFiles, Pkcs12File, ManagerFactories, WithClientAuthorities {
     /**
      * Reads the present credentials. Of several keys, it takes the one for {@code self}.
      *

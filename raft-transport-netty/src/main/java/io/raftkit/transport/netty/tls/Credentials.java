@@ -31,9 +31,14 @@ import javax.net.ssl.X509TrustManager;
  * @param key the private key of the first certificate
  * @param trust decides whose certificates are accepted
  * @param authorities the certificates that {@code trust} had when it was read, to notice a change
+ * @param ofClients further authorities, for accepted connections only
  */
 public record Credentials(
-        List<X509Certificate> chain, PrivateKey key, TrustManagerFactory trust, Set<X509Certificate> authorities) {
+        List<X509Certificate> chain,
+        PrivateKey key,
+        TrustManagerFactory trust,
+        Set<X509Certificate> authorities,
+        List<X509Certificate> ofClients) {
     /** For keys that allow any parameters. */
     private static final PSSParameterSpec PSS =
             new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, PSSParameterSpec.TRAILER_FIELD_BC);
@@ -50,10 +55,13 @@ public record Credentials(
         if (!isKeyOf(chain.get(0).getPublicKey(), key)) {
             throw new GeneralSecurityException("the key does not belong to the certificate");
         }
-        X509Certificate[] authorities =
-                first(X509TrustManager.class, trust.getTrustManagers()).getAcceptedIssuers();
+        X509Certificate[] authorities = manager(trust).getAcceptedIssuers();
         return new Credentials(
-                List.copyOf(chain), key, trust, authorities == null ? Set.of() : Set.copyOf(List.of(authorities)));
+                List.copyOf(chain),
+                key,
+                trust,
+                authorities == null ? Set.of() : Set.copyOf(List.of(authorities)),
+                List.of());
     }
 
     static TrustManagerFactory trusting(List<X509Certificate> authorities)
@@ -68,6 +76,10 @@ public record Credentials(
         return factory;
     }
 
+    static X509TrustManager manager(TrustManagerFactory trust) throws GeneralSecurityException {
+        return first(X509TrustManager.class, trust.getTrustManagers());
+    }
+
     /** The manager of a factory that TLS uses. */
     static <T> T first(Class<T> type, Object[] managers) throws GeneralSecurityException {
         return Stream.of(managers)
@@ -78,14 +90,14 @@ public record Credentials(
     }
 
     boolean hasSameCertificates(Credentials other) {
-        return chain.equals(other.chain) && authorities.equals(other.authorities);
+        return chain.equals(other.chain) && authorities.equals(other.authorities) && ofClients.equals(other.ofClients);
     }
 
     /** Why a side with the same trust would refuse this certificate from a TLS client, or from a TLS server. */
     Optional<String> objection(boolean asClient) {
         X509Certificate[] presented = chain.toArray(X509Certificate[]::new);
         try {
-            X509TrustManager manager = first(X509TrustManager.class, trust.getTrustManagers());
+            X509TrustManager manager = manager(trust);
             if (asClient) {
                 manager.checkClientTrusted(presented, key.getAlgorithm());
             } else {

@@ -125,7 +125,7 @@ public final class ReloadingCertificates {
         warnIfKeyIsReadable();
     }
 
-    private void replaceWith(Credentials read) throws GeneralSecurityException {
+    private void replaceWith(Credentials read) throws IOException, GeneralSecurityException {
         read.require(self.value(), Instant.now());
         Optional<String> objection = objection(read);
         // The removal of an authority always takes effect: its key may be stolen.

@@ -5,26 +5,37 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.raftkit.error.TransportException;
-import java.util.function.UnaryOperator;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * Netty's TLS settings for both ends of connections.
  *
  * @param accepting for connections that this server accepts
  * @param dialling for connections that it opens
+ * @param trust decides whose certificates are those of servers
  */
-public record TlsContexts(SslContext accepting, SslContext dialling) {
+public record TlsContexts(SslContext accepting, SslContext dialling, X509TrustManager trust) {
     private static final String[] VERSIONS = {"TLSv1.3"};
 
-    static TlsContexts of(boolean openSsl, Credentials credentials) {
+    static TlsContexts of(boolean openSsl, Credentials credentials) throws IOException, GeneralSecurityException {
+        TrustManagerFactory trust = credentials.trust();
+        SslContextBuilder server = SslContextBuilder.forServer(credentials.key(), credentials.chain());
+        if (credentials.ofClients().isEmpty()) {
+            server.trustManager(trust);
+        } else {
+            server.trustManager(new ClientTrust(
+                    Credentials.manager(trust), Credentials.manager(Credentials.trusting(credentials.ofClients()))));
+        }
         return build(
                 openSsl,
-                SslContextBuilder.forServer(credentials.key(), credentials.chain()),
+                server,
                 SslContextBuilder.forClient().keyManager(credentials.key(), credentials.chain()),
-                builder -> builder.trustManager(credentials.trust()));
+                trust);
     }
 
     /**
@@ -35,25 +46,26 @@ public record TlsContexts(SslContext accepting, SslContext dialling) {
     public static TlsContexts of(boolean openSsl, KeyManagerFactory keys, TrustManagerFactory trust) {
         return build(
                 openSsl,
-                SslContextBuilder.forServer(keys),
+                SslContextBuilder.forServer(keys).trustManager(trust),
                 SslContextBuilder.forClient().keyManager(keys),
-                builder -> builder.trustManager(trust));
+                trust);
     }
 
     private static TlsContexts build(
-            boolean openSsl,
-            SslContextBuilder server,
-            SslContextBuilder client,
-            UnaryOperator<SslContextBuilder> trusting) {
+            boolean openSsl, SslContextBuilder server, SslContextBuilder client, TrustManagerFactory trust) {
         SslProvider provider = openSsl ? SslProvider.OPENSSL : SslProvider.JDK;
         try {
             return new TlsContexts(
-                    trusting.apply(server.sslProvider(provider).protocols(VERSIONS))
+                    server.sslProvider(provider)
+                            .protocols(VERSIONS)
                             .clientAuth(ClientAuth.REQUIRE)
                             .build(),
-                    withoutHostCheck(trusting.apply(client.sslProvider(provider).protocols(VERSIONS)))
-                            .build());
-        } catch (SSLException | IllegalArgumentException e) {
+                    withoutHostCheck(client.sslProvider(provider)
+                                    .protocols(VERSIONS)
+                                    .trustManager(trust))
+                            .build(),
+                    Credentials.manager(trust));
+        } catch (SSLException | GeneralSecurityException | IllegalArgumentException e) {
             throw new TransportException("TLS cannot be set up: " + e.getMessage(), e);
         }
     }

@@ -56,6 +56,25 @@ public final class TlsSecurity implements ConnectionSecurity {
         return initializer(next, true);
     }
 
+    /** TLS for an accepted HTTP connection. Browsers and probes have no certificate, so it asks for none. */
+    public ChannelHandler acceptingHttps(Channel channel) {
+        SslHandler tls = handler(contexts.get().accepting(), channel);
+        tls.engine().setNeedClientAuth(false);
+        return tls;
+    }
+
+    /** For HTTPS requests to other members. It follows changes of the trusted authorities. */
+    public HttpsTrust httpsTrust() {
+        return new HttpsTrust(() -> contexts.get().trust());
+    }
+
+    private SslHandler handler(SslContext context, Channel channel) {
+        SslHandler tls = context.newHandler(channel.alloc());
+        tls.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
+        tls.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
+        return tls;
+    }
+
     private ChannelHandler initializer(ChannelHandler next, boolean isDialler) {
         return new ChannelInitializer<Channel>() {
             @Override
@@ -64,10 +83,7 @@ public final class TlsSecurity implements ConnectionSecurity {
                 // The acceptor closes a connection at once if there are too many.
                 if (channel.isOpen()) {
                     TlsContexts newest = contexts.get();
-                    SslContext context = isDialler ? newest.dialling() : newest.accepting();
-                    SslHandler tls = context.newHandler(channel.alloc());
-                    tls.setHandshakeTimeoutMillis(handshakeTimeout.toMillis());
-                    tls.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
+                    SslHandler tls = handler(isDialler ? newest.dialling() : newest.accepting(), channel);
                     channel.pipeline().addFirst(tls, new TlsHandshakeHandler(isDialler));
                 }
             }

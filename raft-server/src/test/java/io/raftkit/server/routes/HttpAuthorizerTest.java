@@ -3,6 +3,7 @@ package io.raftkit.server.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.client.access.Role;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpRequest;
@@ -18,8 +19,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-class AccessTokensTest {
+class HttpAuthorizerTest {
     private static final String ADMIN = "0123456789abcdef-admin";
     private static final String CLIENT = "0123456789abcdef-client";
     private static final HostPort LOOPBACK = Addresses.parse(":8001");
@@ -33,21 +36,23 @@ class AccessTokensTest {
     }
 
     /** The status of the refusal; 0 if the request is allowed. */
-    private static int status(AccessTokens tokens, String request, @Nullable String authorization) {
+    private static int status(HttpAuthorizer tokens, String request, @Nullable String authorization) {
         String[] parts = request.split(" ", 2);
-        Optional<HttpResponse> refusal = tokens.refusal(new HttpRequest(
-                parts[0],
-                parts[1],
-                null,
-                authorization == null ? Map.of() : Map.of("authorization", authorization),
-                Bytes.EMPTY));
+        Optional<HttpResponse> refusal = tokens.refusal(
+                new HttpRequest(
+                        parts[0],
+                        parts[1],
+                        null,
+                        authorization == null ? Map.of() : Map.of("authorization", authorization),
+                        Bytes.EMPTY),
+                "here");
         refusal.ifPresent(answer -> assertThat(answer.body().toUtf8()).hasLineCount(1));
         return refusal.map(HttpResponse::status).orElse(0);
     }
 
     @Test
     void withoutTokensALoopbackServerAllowsAllRequests() throws IOException {
-        for (AccessTokens tokens : new AccessTokens[] {Access.open(), Access.read(null, null, LOOPBACK, false)}) {
+        for (HttpAuthorizer tokens : new HttpAuthorizer[] {Access.open(), Access.read(null, null, LOOPBACK, false)}) {
             assertThat(status(tokens, "GET /kv/a", null)).isZero();
             assertThat(status(tokens, "DELETE /members/1", null)).isZero();
         }
@@ -55,7 +60,7 @@ class AccessTokensTest {
 
     @Test
     void withoutATokenOnlyALoopbackServerAllowsAdministration() {
-        AccessTokens tokens = Access.read(null, null, EVERYWHERE, false);
+        HttpAuthorizer tokens = Access.read(null, null, EVERYWHERE, false);
         assertThat(status(tokens, "PUT /kv/a", null)).isZero();
         assertThat(status(tokens, "GET /members", null)).isZero();
         for (String request : new String[] {
@@ -68,7 +73,7 @@ class AccessTokensTest {
 
     @Test
     void onlyAdministrationNeedsTheAdministratorsToken() throws IOException {
-        AccessTokens tokens = Access.read(file(ADMIN + "\n"), null, EVERYWHERE, false);
+        HttpAuthorizer tokens = Access.read(file(ADMIN + "\n"), null, EVERYWHERE, false);
         assertThat(status(tokens, "PUT /kv/a", null)).isZero();
         assertThat(status(tokens, "POST /leader", null)).isEqualTo(401);
         assertThat(status(tokens, "POST /leader", "Bearer " + ADMIN + "x")).isEqualTo(401);
@@ -80,7 +85,7 @@ class AccessTokensTest {
 
     @Test
     void administratorsTokenIsValidForClientRequestsButNotViceVersa() throws IOException {
-        AccessTokens tokens = Access.read(file(ADMIN), file(CLIENT), LOOPBACK, false);
+        HttpAuthorizer tokens = Access.read(file(ADMIN), file(CLIENT), LOOPBACK, false);
         for (String request : new String[] {"GET /", "GET /status", "GET /members", "POST /a=b", "DELETE /kv/a"}) {
             assertThat(status(tokens, request, null)).as(request).isEqualTo(401);
             assertThat(status(tokens, request, "Bearer " + CLIENT)).as(request).isZero();
@@ -92,7 +97,7 @@ class AccessTokensTest {
 
     @Test
     void anyTokenClosesAdministrationWithoutItsOwn() throws IOException {
-        AccessTokens tokens = Access.read(null, file(CLIENT), LOOPBACK, false);
+        HttpAuthorizer tokens = Access.read(null, file(CLIENT), LOOPBACK, false);
         for (String request :
                 new String[] {"DELETE /members/1", "POST /members", "POST /leader", "POST /snapshot", "POST /backup"}) {
             assertThat(status(tokens, request, null)).as(request).isEqualTo(403);
@@ -111,6 +116,27 @@ class AccessTokensTest {
         Access.read(null, file(CLIENT), EVERYWHERE, false).requireAllowed(self);
         Access.read(null, null, EVERYWHERE, true).requireAllowed(self);
         Access.read(null, null, LOOPBACK, false).requireAllowed(self);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false,GET,/metrics,MONITOR",
+        "false,GET,/ui/nodes/n1,MONITOR",
+        "false,GET,/ui/a=b,READ",
+        "false,GET,/groups,READ",
+        "false,GET,/status/a,READ",
+        "false,POST,/status,WRITE",
+        "true,GET,/ui/hosts/n1,MONITOR",
+        "true,GET,/ui/nodes,READ",
+        "true,GET,/members,READ",
+        "true,GET,/groups/a/ui/nodes,MONITOR",
+        "true,GET,/groups/a/health/ready,MONITOR",
+        "true,GET,/groups/a/kv,READ",
+        "true,PUT,/groups/a/kv,WRITE"
+    })
+    void monitorsReachNoPathOfTheApplication(boolean isHost, String method, String path, Role role) {
+        assertThat(RouteRoles.needed(new HttpRequest(method, path, null, Bytes.EMPTY), isHost))
+                .contains(role);
     }
 
     @Test

@@ -1,12 +1,15 @@
-package io.raftkit.server;
+package io.raftkit.server.settings;
 
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Parses the values of settings. */
 final class SettingValues {
@@ -14,6 +17,8 @@ final class SettingValues {
     private static final Map<String, Long> NANOS =
             Map.of("us", 1_000L, "ms", 1_000_000L, "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L);
     private static final Map<String, Long> SIZES = Map.of("", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30);
+    private static final Map<Class<?>, String> FORMS =
+            Map.of(Duration.class, "TIME", Path.class, "PATH", String[].class, "LIST", Boolean.class, "");
     private static final String NUMBER = "a whole number such as 1000 or 64MiB, up to ";
 
     private SettingValues() {}
@@ -41,6 +46,16 @@ final class SettingValues {
             return text.isEmpty() ? new String[0] : text.split("\\s*,\\s*", -1);
         }
         return type == Path.class ? Path.of(text) : text;
+    }
+
+    /** How the help shows a value of this type. */
+    static String form(Class<?> type) {
+        if (type.isEnum()) {
+            return Stream.of(type.getEnumConstants())
+                    .map(value -> value.toString().toLowerCase(Locale.ROOT))
+                    .collect(Collectors.joining("|"));
+        }
+        return Number.class.isAssignableFrom(type) ? "N" : FORMS.getOrDefault(type, "TEXT");
     }
 
     private static long amount(String text, Map<String, Long> units, long most, String form) {

@@ -1,0 +1,108 @@
+package io.raftkit.cli.cluster;
+
+import io.raftkit.model.NodeId;
+import io.raftkit.transport.netty.tls.HttpsTrust;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.Nullable;
+
+/** Opens HTTP or HTTPS connections. All servers are called like the one that {@code --server} names. */
+final class HttpLink {
+    private static final Pattern SERVER =
+            Pattern.compile("(?is)(?:(?<id>[^=]+)=)?(?<scheme>https?)://(?<address>.*?)/?");
+    private static final int MAX_PORT = 65535;
+    private static final int HTTPS_PORT = 443;
+
+    private final String first;
+    private final boolean isSecure;
+    private final @Nullable HttpsTrust trust;
+    private final HttpClient client;
+
+    /**
+     * Reads the options.
+     *
+     * @param server {@code host:port}, {@code https://host:port} or {@code id=https://host:port}
+     * @param authorities null for those of the JDK
+     */
+    HttpLink(String server, @Nullable Path authorities) throws IOException {
+        Matcher url = SERVER.matcher(server);
+        boolean isUrl = url.matches();
+        first = isUrl ? url.group("address") : server;
+        isSecure = isUrl && url.group("scheme").equalsIgnoreCase("https");
+        if (authorities != null && !isSecure) {
+            throw new IOException("--tls-trust needs --server https://" + first + ", or --client");
+        }
+        trust = authorities == null ? null : HttpsTrust.of(authorities);
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(HttpAccess.LIMIT);
+        client = (trust == null ? builder : builder.sslContext(trust.context())).build();
+        if (isUrl && url.group("id") != null) {
+            try {
+                expect(NodeId.of(url.group("id")), first);
+            } catch (IllegalArgumentException e) {
+                throw new IOException("--server " + server + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /** The address that {@code --server} names. */
+    String first() {
+        return first;
+    }
+
+    HttpClient client() {
+        return client;
+    }
+
+    /** The certificate at this address must name the node, and need not name the machine. */
+    void expect(NodeId node, String server) throws IOException {
+        if (trust != null) {
+            URI uri = uri(server, "");
+            trust.expect(uri.getHost(), uri.getPort() < 0 ? HTTPS_PORT : uri.getPort(), node);
+        }
+    }
+
+    URI uri(String server, String path) throws IOException {
+        try {
+            URI uri = URI.create(
+                    (isSecure ? "https://" : "http://") + (server.startsWith(":") ? "localhost" : "") + server + path);
+            if (uri.getHost() != null && uri.getPort() <= MAX_PORT && !server.contains("://")) {
+                return uri;
+            }
+        } catch (IllegalArgumentException e) {
+            // The same error as below.
+        }
+        throw new IOException("--server " + server + ": expected host:port, or https://host:port");
+    }
+
+    HttpURLConnection open(URI uri) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
+        if (connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(client.sslContext().getSocketFactory());
+        }
+        return connection;
+    }
+
+    /** Explains why a server has sent no answer. */
+    IOException failure(String server, IOException cause) {
+        for (Throwable each = cause; each != null; each = each.getCause()) {
+            if (each instanceof CertificateException) {
+                return new IOException(
+                        "the certificate of " + server + " is refused: name its authority with --tls-trust and, if it"
+                                + " names only the node, use --server ID=https://" + server,
+                        cause);
+            }
+        }
+        return new IOException(
+                server + (isSecure ? " sent no HTTPS answer: it lacks --https," : " sent no HTTP answer: it")
+                        + " has stopped, or this is not its HTTP port. Name a client port with --client",
+                cause);
+    }
+}

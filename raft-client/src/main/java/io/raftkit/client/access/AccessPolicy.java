@@ -1,0 +1,148 @@
+package io.raftkit.client.access;
+
+import io.raftkit.client.AcceptedTokens;
+import io.raftkit.client.ClientPortOptions;
+import io.raftkit.model.NodeId;
+import io.raftkit.transport.netty.wire.TransportLog;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Gives callers their roles: at the client port, over HTTP, and when they ask to join. Thread-safe. */
+public final class AccessPolicy {
+    private static final String SUPPLIER = "the supplier of tokens has failed, so the earlier tokens stay in force";
+
+    /** The ports that take requests. */
+    public enum Port {
+        CLIENT,
+        HTTP
+    }
+
+    private final Map<Role, Supplier<List<String>>> files;
+    private final @Nullable Supplier<AcceptedTokens> code;
+    private final TransportLog log;
+    private final AuditLog audit;
+
+    /** Empty before {@link #start}. */
+    private volatile Map<Role, Set<String>> fromCode = Map.of();
+
+    /**
+     * A policy that accepts the tokens of both sources.
+     *
+     * @param files the present tokens of each role that has a file
+     * @param code the application's supplier; null if it has none
+     */
+    public AccessPolicy(
+            NodeId server, Map<Role, Supplier<List<String>>> files, @Nullable Supplier<AcceptedTokens> code) {
+        this(files, code, new TransportLog(server + " and its clients"), new AuditLog(server));
+    }
+
+    /** The same with other logs. */
+    public AccessPolicy(
+            Map<Role, Supplier<List<String>>> files,
+            @Nullable Supplier<AcceptedTokens> code,
+            TransportLog log,
+            AuditLog audit) {
+        this.files = Map.copyOf(files);
+        this.code = code;
+        this.log = log;
+        this.audit = audit;
+    }
+
+    /** The started policy of a client port with these tokens: that of its server, or a new one. */
+    public static AccessPolicy ofPort(NodeId server, @Nullable Supplier<AcceptedTokens> tokens) {
+        if (tokens instanceof OfServer shared) {
+            return shared.policy();
+        }
+        AccessPolicy own = new AccessPolicy(server, Map.of(), tokens);
+        own.start();
+        return own;
+    }
+
+    /** The options for a client port that shares this policy. */
+    public ClientPortOptions applyTo(ClientPortOptions options) {
+        return withoutToken(Port.CLIENT, false).isPresent() ? options : options.tokens(new OfServer(this));
+    }
+
+    /** Carries a policy through the options of a port, whose public methods cannot name it. */
+    private record OfServer(AccessPolicy policy) implements Supplier<AcceptedTokens> {
+        @Override
+        public AcceptedTokens get() {
+            throw new IllegalStateException("a port asks the policy itself");
+        }
+    }
+
+    /** Asks the application for its tokens. It passes a failure on, because there are no earlier ones yet. */
+    public synchronized void start() {
+        if (code != null) {
+            AcceptedTokens now = Objects.requireNonNull(code.get(), "the supplier of tokens has returned null");
+            fromCode = Map.of(Role.READ, now.toRead(), Role.WRITE, now.toWrite(), Role.ADMINISTER, now.toAdminister());
+        }
+    }
+
+    /** Asks again. Call it about once a second. */
+    public void refresh() {
+        try {
+            start();
+            log.resolved(SUPPLIER);
+        } catch (RuntimeException e) {
+            log.warnOnce(SUPPLIER, e.toString());
+        }
+        audit.reportOmitted();
+    }
+
+    public AuditLog audit() {
+        return audit;
+    }
+
+    /** The tokens of exactly this role, those of its file first. */
+    public List<String> tokensOf(Role role) {
+        return Stream.concat(
+                        files.getOrDefault(role, List::of).get().stream(),
+                        fromCode.getOrDefault(role, Set.of()).stream().sorted())
+                .toList();
+    }
+
+    /** The highest role that a token has in a request. All comparisons run, in constant time, to reveal nothing. */
+    public Optional<Role> roleOf(String token) {
+        byte[] shown = token.getBytes(StandardCharsets.UTF_8);
+        Role highest = null;
+        for (Role role : List.of(Role.MONITOR, Role.READ, Role.WRITE, Role.ADMINISTER)) {
+            for (String accepted : tokensOf(role)) {
+                highest = MessageDigest.isEqual(shown, accepted.getBytes(StandardCharsets.UTF_8)) ? role : highest;
+            }
+        }
+        return Optional.ofNullable(highest);
+    }
+
+    /**
+     * The role of a caller without a token. It depends on which sources exist, so revoking a last token opens nothing.
+     *
+     * @param isLocal whether only this machine can reach the port
+     */
+    public Optional<Role> withoutToken(Port port, boolean isLocal) {
+        if (code != null || Stream.of(Role.MONITOR, Role.READ, Role.WRITE).anyMatch(files::containsKey)) {
+            return Optional.empty();
+        }
+        if (files.containsKey(Role.ADMINISTER)) { // the one difference between the ports, on which applications rely
+            return port == Port.HTTP ? Optional.of(Role.WRITE) : Optional.empty();
+        }
+        return Optional.of(isLocal ? Role.ADMINISTER : Role.WRITE);
+    }
+
+    /** A member can read and change everything, so any token closes joining. */
+    public boolean needsTokenToJoin() {
+        return code != null || !files.isEmpty();
+    }
+
+    public boolean hasTokensInCode() {
+        return code != null;
+    }
+}

@@ -1,0 +1,38 @@
+package io.raftkit.server.engine;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.raftkit.transport.netty.tls.TlsSecurity;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Starts TLS on a connection. A client that speaks plain HTTP gets an answer that it can show, and nothing else. */
+final class HttpsDetector extends ByteToMessageDecoder {
+    private static final byte HANDSHAKE_RECORD = 22;
+    private static final String REASON = "this port uses TLS: call it with https://\n";
+    private static final String REFUSAL =
+            "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n" + "Content-Length: "
+                    + REASON.length() + "\r\n\r\n" + REASON;
+
+    private final TlsSecurity tls;
+    private boolean isRefused;
+
+    HttpsDetector(TlsSecurity tls) {
+        this.tls = tls;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ctx, ByteBuf received, List<Object> decoded) {
+        if (!isRefused && received.getByte(received.readerIndex()) == HANDSHAKE_RECORD) {
+            ctx.pipeline().replace(this, null, tls.acceptingHttps(ctx.channel()));
+            return;
+        }
+        received.skipBytes(received.readableBytes());
+        if (!isRefused) { // the client closes, or the limit for silent connections does
+            isRefused = true;
+            var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(REFUSAL, StandardCharsets.US_ASCII));
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.raftkit.server.routes;
+
+import io.raftkit.client.access.AccessPolicy;
+import io.raftkit.client.access.Role;
+import io.raftkit.client.admin.FailureCode;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.server.http.HttpRequest;
+import io.raftkit.server.http.HttpResponse;
+import io.raftkit.server.http.RequestHandler;
+import io.raftkit.server.setup.Addresses;
+import io.raftkit.server.setup.BadInputException;
+import io.raftkit.server.setup.Spelling;
+import io.raftkit.transport.netty.HostPort;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds HTTP requests against the {@link AccessPolicy}, by their bearer tokens (RFC 6750). A request that needs no token
+ * must not come from a web page of another site.
+ */
+public final class HttpAuthorizer {
+    private static final String SCHEME = "bearer ";
+
+    /**
+     * The settings that concern only HTTP.
+     *
+     * @param isHost whether the server hosts groups; otherwise, the paths of groups are the application's
+     * @param isOpen whether requests without a token may come from any web page, and use any name for the server
+     * @param isAdminOpen whether a clients' token leaves administration on loopback open, as in 0.1.0
+     */
+    public record Options(boolean isHost, boolean isOpen, boolean isAdminOpen) {}
+
+    private final AccessPolicy policy;
+    private final HostPort http;
+    private final boolean isOnLoopback;
+    private final Options options;
+    private final Spelling spelling;
+
+    /** The rules of a server that listens at {@code http}. */
+    public HttpAuthorizer(AccessPolicy policy, HostPort http, Options options, Spelling spelling) {
+        this.policy = policy;
+        this.http = http;
+        this.isOnLoopback = Addresses.isLoopback(http);
+        this.options = options;
+        this.spelling = spelling;
+    }
+
+    /**
+     * Checks that clients on other machines need a token.
+     *
+     * @throws BadInputException if they do not
+     */
+    public void requireAllowed(NodeId self) {
+        if (!options.isOpen
+                && !isOnLoopback
+                && policy.withoutToken(AccessPolicy.Port.HTTP, false).isPresent()) {
+            throw BadInputException.of(
+                    "node {} would serve clients at {} without a token: give it {clientTokenFile}, or {openHttp} if"
+                            + " every host of the network is trusted",
+                    self,
+                    http);
+        }
+    }
+
+    /** The refusal of a request, which is logged; empty if the request is allowed. */
+    public Optional<HttpResponse> refusal(HttpRequest request, String from) {
+        Role needed = RouteRoles.needed(request, options.isHost).orElse(null);
+        String token = token(request);
+        Role role = token.isEmpty() ? null : policy.roleOf(token).orElse(null);
+        if (needed == null || (role != null && role.includes(needed))) {
+            return Optional.empty();
+        }
+        Optional<HttpResponse> refusal =
+                needsNoToken(request, needed) ? ofWebPage(request) : Optional.of(lacking(request, role, needed));
+        // The paths of the application may contain its keys and values.
+        String what =
+                needed == Role.READ || needed == Role.WRITE ? "a request to " + needed.word() : request.toString();
+        refusal.ifPresent(answer -> policy.audit().refused(what, role, from, outcome(answer)));
+        return refusal.map(answer -> answer.with(FailureCode.HEADER, FailureCode.NOT_ALLOWED.label()));
+    }
+
+    /** Passes an allowed request to its route, and logs the outcome of an administrative one. */
+    public CompletableFuture<HttpResponse> route(RequestHandler routes, HttpRequest request, String from) {
+        CompletableFuture<HttpResponse> answer = routes.route(request);
+        if (RouteRoles.needed(request, options.isHost).orElse(null) != Role.ADMINISTER) {
+            return answer;
+        }
+        boolean isUpload = request.method().equals("PUT")
+                && GroupPath.of(request.rawPath())
+                        .filter(path -> path.rest().equals(GroupPath.RESTORE))
+                        .isPresent();
+        String what = request
+                + (request.rawQuery() == null ? "" : "?" + request.rawQuery())
+                + (isUpload ? "" : " " + request.body().toUtf8());
+        return answer.whenComplete((response, failure) -> policy.audit()
+                .called(what, Role.ADMINISTER, from, failure == null ? outcome(response) : "failed: " + failure));
+    }
+
+    private static String outcome(HttpResponse answer) {
+        return answer.status()
+                + (answer.status() < HttpResponse.BAD_REQUEST
+                        ? ""
+                        : " " + answer.body().toUtf8());
+    }
+
+    private boolean needsNoToken(HttpRequest request, Role needed) {
+        return policy.withoutToken(AccessPolicy.Port.HTTP, isOnLoopback)
+                        .filter(role -> role.includes(needed))
+                        .isPresent()
+                || (needed == Role.ADMINISTER && options.isAdminOpen && canBeOpened(request));
+    }
+
+    /** Backups stay closed, because they contain all data. */
+    private boolean canBeOpened(HttpRequest request) {
+        return isOnLoopback && !options.isHost && !request.rawPath().equals(BackupRoute.PATH);
+    }
+
+    private HttpResponse lacking(HttpRequest request, @Nullable Role role, Role needed) {
+        String oldWay = token(request).startsWith("#")
+                ? spelling.text("; in a token file, # begins a comment unless the server has {hashInTokens}")
+                : policy.hasTokensInCode()
+                        ? spelling.text("; with {separateTokens}, tokens in code protect only the client port")
+                        : "";
+        if (needed == Role.ADMINISTER && policy.tokensOf(Role.ADMINISTER).isEmpty()) {
+            String opening = canBeOpened(request)
+                    ? spelling.text(", or with {openAdmin} to trust every process and proxy on its machine")
+                    : "";
+            return forbidden(
+                    "this server allows no changes of {}members or leader, and no snapshots, without a token of their"
+                            + " own: start it with {adminTokenFile}{}{}",
+                    options.isHost ? "groups, " : "",
+                    opening,
+                    oldWay);
+        }
+        if (role != null) {
+            return forbidden(
+                    "this token has the role {}: this request needs {}",
+                    role.word(),
+                    needed == Role.ADMINISTER ? "the administrators' token" : "the role " + needed.word());
+        }
+        return new HttpResponse(
+                HttpResponse.UNAUTHORIZED,
+                Map.of("Content-Type", "text/plain; charset=utf-8", "WWW-Authenticate", "Bearer"),
+                Bytes.utf8(
+                        "this request needs a token: send the header 'Authorization: Bearer TOKEN'" + oldWay + "\n"));
+    }
+
+    private Optional<HttpResponse> ofWebPage(HttpRequest request) {
+        if (options.isOpen) {
+            return Optional.empty();
+        }
+        return WebPages.crossSite(request)
+                .or(() -> isOnLoopback ? WebPages.foreignName(request, http.host()) : Optional.empty())
+                .map(reason -> forbidden(
+                        "{}: protect the server by {clientTokenFile} and {adminTokenFile}, or start it with {openHttp}",
+                        reason));
+    }
+
+    private HttpResponse forbidden(String template, Object... values) {
+        return HttpResponse.problem(HttpResponse.FORBIDDEN, spelling.text(template, values));
+    }
+
+    /** The token of a request; empty if it has none. */
+    public static String token(HttpRequest request) {
+        String header = request.header("Authorization");
+        return header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? header.substring(SCHEME.length()).strip()
+                : "";
+    }
+}

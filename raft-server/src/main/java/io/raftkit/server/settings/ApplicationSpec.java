@@ -1,0 +1,112 @@
+package io.raftkit.server.settings;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkit.GroupBuilder;
+import io.raftkit.RaftHost;
+import io.raftkit.RaftHostBuilder;
+import io.raftkit.RaftNode;
+import io.raftkit.RaftNodeBuilder;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.HostLimits;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.server.http.RequestHandler;
+import io.raftkit.server.setup.BadInputException;
+import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.StateMachine;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server runs.
+ *
+ * @param routes those of the node, or of each group; null for none
+ * @param metrics null for a registry of the server's own
+ */
+public record ApplicationSpec(
+        Runs runs,
+        RaftConfig config,
+        List<NodeListener> listeners,
+        @Nullable Function<RaftNode, RequestHandler> routes,
+        @Nullable MeterRegistry metrics) {
+    /** One state machine, or many. */
+    public sealed interface Runs {}
+
+    /** A lone node. It has either {@code onHeap} or {@code onDisk}. */
+    public record Lone(
+            RaftNodeBuilder builder,
+            @Nullable StateMachine onHeap,
+            @Nullable Function<Path, ? extends StateMachine> onDisk)
+            implements Runs {}
+
+    /**
+     * A host.
+     *
+     * @param defaults the server's settings for each group, which {@code setup} may change
+     */
+    public record Groups(
+            Consumer<GroupBuilder> defaults,
+            Consumer<GroupBuilder> setup,
+            Consumer<RaftHostBuilder> host,
+            GroupId deployment,
+            HostLimits limits,
+            @Nullable Function<RaftHost, RequestHandler> routes)
+            implements Runs {}
+
+    static ApplicationSpec of(GivenSettings given) {
+        // The builder of a lone node has these already.
+        GroupId name = given.get(Settings.GROUP);
+        Optional<Duration> linger = given.find(Settings.LINGER);
+        Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);
+        Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
+        Consumer<GroupBuilder> defaults = group -> {
+            linger.ifPresent(group::linger);
+            features.ifPresent(group::newestFeatures);
+            version.ifPresent(group::applicationVersion);
+        };
+        return new ApplicationSpec(
+                given.has(Settings.GROUPS) ? groups(given, name, defaults) : lone(given),
+                given.config(),
+                given.find(Settings.LISTENER).orElse(List.of()),
+                given.orNull(Settings.ROUTES),
+                given.orNull(Settings.METRICS));
+    }
+
+    private static Lone lone(GivenSettings given) {
+        if (!given.has(Settings.STATE_MACHINE) && !given.has(Settings.STATE_ON_DISK)) {
+            throw new BadInputException(
+                    "a server needs stateMachine(..) or stateOnDisk(..), or groups(..) to host many");
+        }
+        if (given.has(Settings.HOST_ROUTES)
+                || given.has(Settings.HOST)
+                || Settings.OF_HOST.settings().stream().anyMatch(given::has)) {
+            throw new BadInputException("hostRoutes(..), host(..) and the limits of a host need groups(..)");
+        }
+        return new Lone(
+                given.find(Settings.NODE).orElse(given.node()),
+                given.orNull(Settings.STATE_MACHINE),
+                given.orNull(Settings.STATE_ON_DISK));
+    }
+
+    private static Groups groups(GivenSettings given, GroupId deployment, Consumer<GroupBuilder> defaults) {
+        if (given.has(Settings.STATE_MACHINE) || given.has(Settings.STATE_ON_DISK)) {
+            throw new BadInputException(
+                    "a server has either groups(..) or one state machine: set that of each group in groups(..)");
+        }
+        if (given.has(Settings.LOG) || given.has(Settings.SNAPSHOTS) || given.has(Settings.NODE)) {
+            throw new BadInputException("log(..), snapshots(..) and node(..) are for one node:"
+                    + " on a host, set them in groups(..) or host(..)");
+        }
+        return new Groups(
+                defaults,
+                given.get(Settings.GROUPS),
+                given.find(Settings.HOST).orElse(host -> {}),
+                deployment,
+                Settings.OF_HOST.applied(given, HostLimits.builder()).build(),
+                given.orNull(Settings.HOST_ROUTES));
+    }
+}

@@ -1,0 +1,158 @@
+package io.raftkit.server.settings;
+
+import io.raftkit.RaftNode;
+import io.raftkit.RaftNodeBuilder;
+import io.raftkit.client.ClientPortOptions;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.server.setup.Explanation;
+import io.raftkit.server.setup.Spelling;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the user has set so far. Of two values for one setting, the later one counts.
+ *
+ * <p>It notes which settings {@link ServerSpec} reads, and reports the others as having no effect. So read a setting
+ * only where it has one.
+ */
+public final class GivenSettings {
+    /** A setting, and those that give the same thing in another way. */
+    private static final Map<Setting<?>, List<Setting<?>>> REPLACES = Map.of(
+            Settings.MEMBERS, List.of(Settings.CLUSTER_FILE),
+            Settings.CLUSTER_FILE, List.of(Settings.MEMBERS),
+            Settings.STATE_MACHINE, List.of(Settings.STATE_ON_DISK),
+            Settings.STATE_ON_DISK, List.of(Settings.STATE_MACHINE),
+            Settings.TLS, List.of(Settings.TLS_CERT, Settings.TLS_KEY, Settings.TLS_TRUST, Settings.TLS_PASSWORD_FILE));
+
+    private final Map<Setting<?>, Object> values = new LinkedHashMap<>();
+    private final Set<Setting<?>> read = new HashSet<>();
+    private final Set<Setting<?>> replaced = new LinkedHashSet<>();
+    private final RaftNodeBuilder node = RaftNode.builder();
+    private Spelling spelling = Spelling.CODE;
+
+    /** Sets a value; null removes it. */
+    public <T> void put(Setting<T> setting, @Nullable T value) {
+        REPLACES.getOrDefault(setting, List.of()).forEach(this::replace);
+        replaced.remove(setting);
+        if (value == null) {
+            values.remove(setting);
+        } else {
+            passOn(setting, value);
+            values.put(setting, value);
+        }
+    }
+
+    public <T> void parse(Setting<T> setting, String text) {
+        put(setting, setting.parser().apply(text));
+    }
+
+    /** Code can set these too, in {@code node(..)} or {@code clientOptions(..)}, so they apply in the order of the calls. */
+    private void passOn(Setting<?> setting, Object value) {
+        if (setting.equals(Settings.GROUP)) {
+            node.group((GroupId) value);
+        } else if (setting.equals(Settings.LINGER)) {
+            node.linger((Duration) value);
+        } else if (setting.equals(Settings.NEWEST_FEATURES)) {
+            node.newestFeatures((Integer) value);
+        } else if (setting.equals(Settings.APPLICATION_VERSION)) {
+            node.applicationVersion((Integer) value);
+        } else if (setting.equals(Settings.ADVERTISE)) {
+            changeClientOptions(options -> options.advertise((String) value));
+        }
+    }
+
+    public void changeClientOptions(UnaryOperator<ClientPortOptions> change) {
+        add(Settings.CLIENT_OPTIONS, change, (first, next) -> options -> next.apply(first.apply(options)));
+    }
+
+    /** Sets a value that adds to the earlier one. */
+    public <T> void add(Setting<T> setting, T value, BinaryOperator<T> sum) {
+        put(setting, peek(setting).map(earlier -> sum.apply(earlier, value)).orElse(value));
+    }
+
+    /**
+     * Sets all limits and timeouts. A default in {@code config} is no choice, so it leaves a value that was set by
+     * name, unless that contradicts the rest of {@code config}.
+     */
+    public void config(RaftConfig config) {
+        put(Settings.CONFIG, config);
+        Settings.OF_NODE.differences(config, RaftConfig.DEFAULTS).forEach(this::replace);
+        try {
+            var unused = config();
+        } catch (IllegalArgumentException contradiction) {
+            Settings.OF_NODE.settings().forEach(this::replace);
+        }
+    }
+
+    RaftConfig config() {
+        return Settings.OF_NODE
+                .applied(this, find(Settings.CONFIG).orElse(RaftConfig.DEFAULTS).toBuilder())
+                .build();
+    }
+
+    private void replace(Setting<?> setting) {
+        if (values.remove(setting) != null) {
+            replaced.add(setting);
+        }
+    }
+
+    /** The builder of a lone node. */
+    public RaftNodeBuilder node() {
+        return node;
+    }
+
+    public Spelling spelling() {
+        return spelling;
+    }
+
+    public void spell(Spelling value) {
+        spelling = value;
+    }
+
+    boolean has(Setting<?> setting) {
+        return values.containsKey(setting);
+    }
+
+    /** The value, or the default. */
+    <T> Optional<T> find(Setting<T> setting) {
+        read.add(setting);
+        return peek(setting).or(() -> Optional.ofNullable(setting.initial()));
+    }
+
+    /** The value of a setting that has a default. */
+    <T> T get(Setting<T> setting) {
+        return find(setting).orElseThrow();
+    }
+
+    <T> @Nullable T orNull(Setting<T> setting) {
+        return find(setting).orElse(null);
+    }
+
+    @SuppressWarnings("unchecked") // put checks the type
+    private <T> Optional<T> peek(Setting<T> setting) {
+        return Optional.ofNullable((T) values.get(setting));
+    }
+
+    /** The settings that were given in vain. */
+    List<Explanation> withoutEffect() {
+        List<Explanation> lines = new ArrayList<>();
+        replaced.forEach(setting -> lines.add(Explanation.of("{} is replaced by a later setting", setting.named())));
+        values.forEach((setting, value) -> {
+            if (!read.contains(setting) && !value.equals(setting.initial())) {
+                lines.add(Explanation.of("{} has no effect beside the other settings", setting.named()));
+            }
+        });
+        return lines;
+    }
+}

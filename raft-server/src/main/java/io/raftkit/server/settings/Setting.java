@@ -1,0 +1,50 @@
+package io.raftkit.server.settings;
+
+import io.raftkit.server.setup.Explanation;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One setting of a server.
+ *
+ * @param type the form of its text, see {@link SettingValues}; {@code Void} if only code can give it
+ * @param parser throws {@link IllegalArgumentException} for a wrong text
+ * @param initial its default; null if it has none
+ */
+public record Setting<T>(
+        String name,
+        Class<?> type,
+        Function<String, T> parser,
+        @Nullable T initial) {
+    static <T> Setting<T> of(String name, Class<T> type) {
+        return new Setting<>(name, type, text -> type.cast(SettingValues.parse(type, text)), null);
+    }
+
+    static <T> Setting<T> inCode(String method) {
+        Function<String, T> none = text -> {
+            throw new IllegalStateException(method + " has no text");
+        };
+        return new Setting<>(method, Void.class, none, null);
+    }
+
+    Setting<T> orElse(T value) {
+        return new Setting<>(name, type, parser, value);
+    }
+
+    <R> Setting<R> as(Function<T, R> conversion) {
+        return new Setting<>(name, type, parser.andThen(conversion), null);
+    }
+
+    /** Tries each value at once, so that the error names the flag or property that has it. */
+    Setting<T> checkedBy(Function<T, ?> use) {
+        return as(value -> {
+            var unused = use.apply(value);
+            return value;
+        });
+    }
+
+    /** Its name in a message. */
+    public Explanation named() {
+        return type == Void.class ? Explanation.of("{}(..)", name) : Explanation.naming(name);
+    }
+}

@@ -1,0 +1,203 @@
+package io.raftkit.server.settings;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkit.GroupBuilder;
+import io.raftkit.RaftHost;
+import io.raftkit.RaftHostBuilder;
+import io.raftkit.RaftNode;
+import io.raftkit.RaftNodeBuilder;
+import io.raftkit.client.ClientPortOptions;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.HostLimits;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Suffrage;
+import io.raftkit.server.http.RequestHandler;
+import io.raftkit.server.setup.Addresses;
+import io.raftkit.server.setup.OwnerFile;
+import io.raftkit.snapshot.SnapshotCompression;
+import io.raftkit.spi.Admission;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.Transport;
+import io.raftkit.storage.mapdb.MapDbOptions;
+import io.raftkit.transport.netty.HostPort;
+import io.raftkit.transport.netty.NettyOptions;
+import io.raftkit.transport.netty.TlsOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** All settings of a server, and the line that {@code --help} prints for each. */
+public final class Settings {
+    /** Filled by the constants below, in their order. */
+    private static final Map<Setting<?>, String> MEANINGS = new LinkedHashMap<>();
+
+    public static final Setting<NodeId> ID = named(text("id").as(NodeId::of), "the id of this node; required");
+    public static final Setting<Path> DIRECTORY = file("directory", "the data directory of this node; required");
+    public static final Setting<List<Endpoint>> MEMBERS = named(
+            Setting.of("members", String[].class).as(Settings::endpoints).orElse(List.of()),
+            "the first members: n1=host1:7000,n2=host2:7000,..");
+    public static final Setting<Path> CLUSTER_FILE = file("clusterFile", "the first members, from a JSON file");
+    public static final Setting<List<String>> JOIN = named(
+            Setting.of("join", String[].class).as(Arrays::asList).orElse(List.of()),
+            "joins the running cluster of these members");
+    public static final Setting<Suffrage> JOIN_AS =
+            named(Setting.of("joinAs", Suffrage.class).orElse(Suffrage.LEARNER), "an observer never becomes a voter");
+    public static final Setting<HostPort> ADDRESS =
+            named(text("address").as(Addresses::parse), "host:port of a node that joins");
+    public static final Setting<HostPort> LISTEN =
+            named(text("listen").as(Addresses::parse), "host:port to bind for other nodes");
+    public static final Setting<HostPort> CLIENTS =
+            named(text("clients").as(Addresses::parseListening), "host:port of the client port");
+    public static final Setting<String> ADVERTISE =
+            named(text("advertise").checkedBy(ClientPortOptions.DEFAULTS::advertise), "host:port that clients learn");
+    public static final Setting<Optional<HostPort>> HTTP =
+            named(text("http").as(Settings::addressOrOff), "host:port for HTTP, or off");
+    public static final Setting<GroupId> GROUP = named(
+            text("group").as(GroupId::of).orElse(GroupId.DEFAULT),
+            "the name of the Raft group, or of a host's deployment");
+    public static final Setting<Duration> STOP_TIMEOUT = named(
+            Setting.of("stopTimeout", Duration.class).orElse(Duration.ofSeconds(10)),
+            "how long a stop waits for requests");
+
+    public static final Setting<String> APPLICATION_NAME = named(
+            text("applicationName").checkedBy(OwnerFile::checkName).orElse(""),
+            "refuses the directories of other applications");
+    public static final Setting<Integer> APPLICATION_VERSION =
+            named(number("applicationVersion"), "the version of the commands that this node understands");
+    public static final Setting<Integer> NEWEST_FEATURES =
+            named(number("newestFeatures"), "the highest feature level to begin");
+    public static final Setting<Duration> LINGER =
+            named(Setting.of("linger", Duration.class), "how long a leader waits to fill a batch");
+
+    public static final Setting<Boolean> IN_MEMORY = flag("inMemory", "a single node that stores nothing");
+    public static final Setting<Boolean> FOREIGN_FILES =
+            flag("foreignFiles", "allows other programs' files in a new directory");
+    public static final Setting<String> FORMER_MACHINE =
+            named(text("formerMachine").orElse(""), "the class or application whose data this one takes over");
+    public static final Setting<Integer> SEGMENT_BYTES = named(
+            number("segmentBytes").checkedBy(MapDbOptions.defaults()::withSegmentBytes),
+            "the size of a file of the log");
+    public static final Setting<MapDbOptions.OnDamage> ON_DAMAGE =
+            named(Setting.of("onDamage", MapDbOptions.OnDamage.class), "what to do with a damaged log");
+    public static final Setting<Boolean> REUSE_SEGMENTS =
+            named(Setting.of("reuseSegments", Boolean.class), "=false writes each file of the log anew");
+    public static final Setting<Integer> KEEP = named(number("keep").orElse(2), "how many snapshots are kept");
+    public static final Setting<SnapshotCompression> COMPRESSION = named(
+            Setting.of("compression", SnapshotCompression.class).orElse(SnapshotCompression.NONE), "of snapshots");
+
+    public static final Setting<Path> TLS_CERT = file("tlsCert", "this node's certificate");
+    public static final Setting<Path> TLS_KEY = file("tlsKey", "its private key");
+    public static final Setting<Path> TLS_TRUST = file("tlsTrust", "the authorities of members");
+    public static final Setting<Path> TLS_CLIENT_TRUST =
+            file("tlsClientTrust", "further authorities, only for clients");
+    public static final Setting<Path> TLS_PASSWORD_FILE = file("tlsPasswordFile", "the password of a PKCS #12 file");
+    public static final Setting<Boolean> HTTPS = flag("https", "HTTP uses TLS with this node's certificate");
+    public static final Setting<Path> MONITOR_TOKEN_FILE = file("monitorTokenFile", "tokens for status and metrics");
+    public static final Setting<Path> READ_TOKEN_FILE = file("readTokenFile", "tokens to read");
+    public static final Setting<Path> CLIENT_TOKEN_FILE = file("clientTokenFile", "tokens to read and write");
+    public static final Setting<Path> JOIN_TOKEN_FILE = file("joinTokenFile", "tokens to join");
+    public static final Setting<Path> ADMIN_TOKEN_FILE = file("adminTokenFile", "tokens for everything");
+    public static final Setting<Boolean> ANNOUNCED_ONLY = flag("announcedOnly", "only nodes that were added may join");
+    public static final Setting<Boolean> PLAIN_TEXT = flag("plainText", "trusts every machine of the network");
+    public static final Setting<Boolean> OPEN_HTTP = flag("openHttp", "HTTP without a token from anywhere");
+    public static final Setting<Boolean> OPEN_ADMIN = flag("openAdmin", "administration without a token on loopback");
+    public static final Setting<Boolean> OPEN_JOIN = flag("openJoin", "joining without a token");
+    public static final Setting<Boolean> SEPARATE_TOKENS =
+            flag("separateTokens", "tokens in code protect only the client port");
+    public static final Setting<Boolean> HASH_IN_TOKENS =
+            flag("hashInTokens", "lines that begin with # are tokens, not comments");
+
+    public static final Setting<StateMachine> STATE_MACHINE = Setting.inCode("stateMachine");
+    public static final Setting<Function<Path, ? extends StateMachine>> STATE_ON_DISK = Setting.inCode("stateOnDisk");
+    public static final Setting<Consumer<GroupBuilder>> GROUPS = Setting.inCode("groups");
+    public static final Setting<RaftNodeBuilder> NODE = Setting.inCode("node");
+    public static final Setting<Consumer<RaftHostBuilder>> HOST = Setting.inCode("host");
+    public static final Setting<LogStore> LOG = Setting.inCode("log");
+    public static final Setting<SnapshotStore> SNAPSHOTS = Setting.inCode("snapshots");
+    public static final Setting<Transport> TRANSPORT = Setting.inCode("transport");
+    public static final Setting<Admission> ADMISSION = Setting.inCode("admission");
+    public static final Setting<RaftConfig> CONFIG = Setting.inCode("config");
+    public static final Setting<List<NodeListener>> LISTENER = Setting.inCode("listener");
+    public static final Setting<MeterRegistry> METRICS = Setting.inCode("metrics");
+    public static final Setting<UnaryOperator<ClientPortOptions>> CLIENT_OPTIONS = Setting.inCode("clientOptions");
+    public static final Setting<Function<RaftNode, RequestHandler>> ROUTES = Setting.inCode("routes");
+    public static final Setting<Function<RaftHost, RequestHandler>> HOST_ROUTES = Setting.inCode("hostRoutes");
+    public static final Setting<TlsOptions> TLS = Setting.inCode("tls");
+
+    static final Tuning<RaftConfig.Builder> OF_NODE = new Tuning<>("", RaftConfig::builder);
+    static final Tuning<NettyOptions.Builder> OF_NETWORK = new Tuning<>("", NettyOptions::builder);
+
+    /** They have a prefix, because a node has some of the same names. */
+    static final Tuning<HostLimits.Builder> OF_HOST = new Tuning<>("host", HostLimits::builder);
+
+    private Settings() {}
+
+    /** The settings that can be given as text. */
+    public static List<Setting<?>> all() {
+        List<Setting<?>> all = new ArrayList<>(MEANINGS.keySet());
+        Stream.of(OF_NODE, OF_NETWORK, OF_HOST).forEach(tuning -> all.addAll(tuning.settings()));
+        return all;
+    }
+
+    /** The answer to {@code --help}. */
+    public static String help() {
+        StringBuilder text = new StringBuilder("Settings:\n");
+        MEANINGS.forEach((setting, meaning) -> text.append(String.format("  %-34s %s", usage(setting), meaning))
+                .append('\n'));
+        text.append("\nLimits and timeouts, see docs/SETTINGS.md of RaftKit:\n");
+        all().stream()
+                .skip(MEANINGS.size())
+                .forEach(setting -> text.append("  ").append(usage(setting)).append('\n'));
+        return text.append("\nA TIME is such as 500ms or 3s, and N such as 1000 or 64MiB. A single node needs only:\n")
+                .append("  --id n1 --members n1=:7001 --data data/n1")
+                .toString();
+    }
+
+    private static String usage(Setting<?> setting) {
+        return (setting.named() + " " + SettingValues.form(setting.type())).strip();
+    }
+
+    /** Parses members that are written as {@code id=host:port}. */
+    public static List<Endpoint> endpoints(String... texts) {
+        return Stream.of(texts).map(Endpoint::parse).toList();
+    }
+
+    private static Optional<HostPort> addressOrOff(String text) {
+        return text.equals("off") ? Optional.empty() : Optional.of(Addresses.parseListening(text));
+    }
+
+    private static Setting<String> text(String name) {
+        return Setting.of(name, String.class);
+    }
+
+    private static Setting<Integer> number(String name) {
+        return Setting.of(name, Integer.class);
+    }
+
+    private static Setting<Path> file(String name, String meaning) {
+        return named(Setting.of(name, Path.class), meaning);
+    }
+
+    private static Setting<Boolean> flag(String name, String meaning) {
+        return named(Setting.of(name, Boolean.class).orElse(false), meaning);
+    }
+
+    private static <T> Setting<T> named(Setting<T> setting, String meaning) {
+        MEANINGS.put(setting, meaning);
+        return setting;
+    }
+}

@@ -1,0 +1,139 @@
+package io.raftkit.server.settings;
+
+import io.raftkit.server.setup.Spelling;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads settings by name, from properties, the environment and flags. */
+public final class TextSources {
+    private static final Logger LOG = LoggerFactory.getLogger(TextSources.class);
+    private static final String PROPERTIES = "raftkit.";
+    private static final String VARIABLES = "RAFTKIT_";
+
+    /** {@link Properties#load} leaves it in the first name: as one character, or as three from a stream of bytes. */
+    private static final String BYTE_ORDER_MARK = "^(\uFEFF|\u00EF\u00BB\u00BF)";
+
+    private static final Map<String, Setting<?>> ALL = all();
+
+    private TextSources() {}
+
+    private static Map<String, Setting<?>> all() {
+        Map<String, Setting<?>> byKey = new HashMap<>();
+        for (Setting<?> setting : Settings.all()) {
+            byKey.put(key(setting.name()), setting);
+            byKey.put(key(Spelling.FLAGS.of(setting.name())), setting);
+        }
+        return Map.copyOf(byKey);
+    }
+
+    /** Messages use the spelling of flags if there are any, and otherwise that of the first source. */
+    private static void noteSource(GivenSettings given, Spelling source) {
+        if (given.spelling().equals(Spelling.CODE)) {
+            given.spell(source);
+        }
+    }
+
+    /** Whether a command line asks for the list of settings. */
+    public static boolean asksForHelp(List<String> arguments) {
+        return arguments.contains("--help") || arguments.indexOf("-h") == 0;
+    }
+
+    private static String key(String name) {
+        return name.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT);
+    }
+
+    /** Sets one setting; {@code name} is as the user wrote it. */
+    public static void set(GivenSettings given, String name, String value) {
+        apply(given, find(name, name), name, value);
+    }
+
+    private static Setting<?> find(String name, String written) {
+        String key = key(name);
+        Setting<?> setting = ALL.get(key);
+        if (setting != null) {
+            return setting;
+        }
+        String start = key.substring(0, Math.min(key.length(), 3));
+        List<String> similar = ALL.values().stream()
+                .map(Setting::name)
+                .filter(other -> !start.isEmpty() && key(other).startsWith(start))
+                .distinct()
+                .sorted()
+                .toList();
+        throw new IllegalArgumentException(
+                "there is no setting " + written + (similar.isEmpty() ? "" : ", but " + String.join(", ", similar))
+                        + ": see docs/SETTINGS.md of RaftKit");
+    }
+
+    private static void apply(GivenSettings given, Setting<?> setting, String written, String value) {
+        try {
+            given.parse(setting, value.strip());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(written + ": " + e.getMessage(), e);
+        }
+    }
+
+    public static void readProperties(GivenSettings given, Properties properties) {
+        Map<String, String> all = new TreeMap<>();
+        properties.stringPropertyNames().forEach(name -> all.put(name, properties.getProperty(name)));
+        properties.forEach((name, value) -> all.put(name.toString(), value.toString())); // also numbers
+        all.forEach((key, value) -> {
+            String name = key.replaceFirst(BYTE_ORDER_MARK, "");
+            if (name.startsWith(PROPERTIES)) {
+                apply(given, find(name.substring(PROPERTIES.length()), name), name, value);
+                noteSource(given, Spelling.PROPERTIES);
+            }
+        });
+    }
+
+    /** An empty variable counts as not set, as in a shell. */
+    public static void readEnvironment(GivenSettings given, Map<String, String> variables) {
+        List<String> unknown = new ArrayList<>();
+        new TreeMap<>(variables).forEach((name, value) -> {
+            if (name.startsWith(VARIABLES) && !value.isEmpty()) {
+                Setting<?> setting = ALL.get(key(name.substring(VARIABLES.length())));
+                if (setting == null) {
+                    unknown.add(name);
+                } else {
+                    apply(given, setting, name, value);
+                    noteSource(given, Spelling.VARIABLES);
+                }
+            }
+        });
+        if (!unknown.isEmpty()) {
+            LOG.warn("ignoring variables of the environment that are no settings of a server: {}", unknown);
+        }
+    }
+
+    public static void readArguments(GivenSettings given, List<String> arguments) {
+        if (asksForHelp(arguments)) {
+            IllegalArgumentException help = new IllegalArgumentException(Settings.help());
+            help.setStackTrace(new StackTraceElement[0]);
+            throw help;
+        }
+        given.spell(Spelling.FLAGS);
+        Deque<String> rest = new ArrayDeque<>(arguments);
+        while (!rest.isEmpty()) {
+            String[] flag = rest.remove().split("=", 2);
+            if (!flag[0].startsWith("--")) {
+                throw new IllegalArgumentException(
+                        "expected a flag such as --id, not '" + String.join("=", flag) + "'");
+            }
+            Setting<?> setting = find(flag[0], flag[0]);
+            boolean hasValue = !rest.isEmpty() && !rest.element().startsWith("--");
+            if (flag.length == 1 && !hasValue && setting.type() != Boolean.class) {
+                throw new IllegalArgumentException(flag[0] + " needs a value");
+            }
+            apply(given, setting, flag[0], flag.length == 2 ? flag[1] : hasValue ? rest.remove() : "true");
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.raftkit.server.setup;
+
+import io.raftkit.model.Endpoint;
+import io.raftkit.spi.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The file {@code owner} of a data directory. It keeps out other nodes, and other applications, which would apply
+ * foreign commands and replace the data by their next snapshot.
+ *
+ * @param server the first line, such as {@code node=n1} or {@code host=n1}
+ * @param machine the class of the state machine; may be empty
+ * @param application the name that the application has given itself; may be empty
+ */
+public record OwnerFile(String server, String machine, String application) {
+    static final String NAME = "owner";
+
+    private static final String MACHINE = "machine=";
+    private static final String APPLICATION = "application=";
+
+    /** Only the example server wrote owner files without a class. */
+    private static final String EXAMPLE = "io.raftkit.examples.kv.KeyValueStore";
+
+    /** Classes that do not tell which application they run: none, RaftKit's wrappers, the JDK's, and proxies. */
+    private static final Pattern ANONYMOUS = Pattern.compile(
+            "|io\\.raftkit\\.(StateMachines|typed\\.\\w*ProtocolStateMachine)|java\\..*|.*\\$Proxy[0-9]+");
+
+    /** The file of a directory that fits any application. */
+    static OwnerFile of(String server) {
+        return new OwnerFile(server, "", "");
+    }
+
+    /** Returns the name of an application if it is valid. */
+    public static String checkName(String name) {
+        if (!name.matches("[\\p{L}\\p{N}._-]{1,100}")) {
+            throw new IllegalArgumentException(
+                    "an application's name is 1 to 100 letters, digits, '.', '_' or '-', not '"
+                            + Endpoint.printable(name) + "'");
+        }
+        return name;
+    }
+
+    /** The class to record. That of a lambda changes with the code around it, so it is left out. */
+    public static String classOf(Object application) {
+        Class<?> type = application.getClass();
+        return type.isSynthetic() || type.isHidden() ? "" : type.getName();
+    }
+
+    static OwnerFile in(Path directory) throws IOException {
+        List<String> lines = Files.readAllLines(directory.resolve(NAME));
+        return new OwnerFile(
+                lines.isEmpty() ? "" : lines.get(0),
+                value(lines, MACHINE).orElse(EXAMPLE),
+                value(lines, APPLICATION).orElse(""));
+    }
+
+    private static Optional<String> value(List<String> lines, String prefix) {
+        return lines.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.substring(prefix.length()))
+                .findFirst();
+    }
+
+    /**
+     * Checks that the data is that of {@code next}. A recorded name decides alone. Without one, the packages of the
+     * classes do, so that a class may be renamed, or replaced by one with its state on disk.
+     *
+     * @param former the name or class whose data {@code next} takes over; may be empty
+     */
+    void requireSameApplication(Path directory, OwnerFile next, String former) {
+        boolean isNamed = !application.isEmpty();
+        String last = isNamed ? application : machine;
+        if (last.equals(former) || (isNamed ? application.equals(next.application) : mayBe(next.machine))) {
+            return;
+        }
+        if (isNamed && next.application.isEmpty()) {
+            throw BadInputException.of(
+                    "{} contains the data of the application {}: if this is that application, set {applicationName};"
+                            + " otherwise name another directory with {directory}",
+                    directory,
+                    Endpoint.printable(last));
+        }
+        throw BadInputException.of(
+                "{} contains the data of {}, but this server runs {}: name another directory with {directory} or, if it"
+                        + " understands those commands and snapshots, set {formerMachine} to {}",
+                directory,
+                Endpoint.printable(last),
+                isNamed ? next.application : next.machine,
+                Endpoint.printable(last));
+    }
+
+    private boolean mayBe(String other) {
+        return ANONYMOUS.matcher(machine).matches()
+                || ANONYMOUS.matcher(other).matches()
+                || packageOf(machine).equals(packageOf(other));
+    }
+
+    private static String packageOf(String type) {
+        return type.substring(0, type.lastIndexOf('.') + 1);
+    }
+
+    void writeTo(Path directory) throws IOException {
+        Path draft = directory.resolve(NAME + ".new");
+        Files.writeString(
+                draft,
+                server + "\n" + MACHINE + machine + "\n"
+                        + (application.isEmpty() ? "" : APPLICATION + application + "\n"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.SYNC);
+        DurableFiles.rename(draft, directory.resolve(NAME));
+    }
+}

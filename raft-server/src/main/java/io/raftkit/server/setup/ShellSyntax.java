@@ -1,0 +1,28 @@
+package io.raftkit.server.setup;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Finds quotes, {@code ~} and variables in a path. A shell replaces them; properties and files of variables do not. */
+final class ShellSyntax {
+    private static final Pattern UNEXPANDED = Pattern.compile(
+            "[\"'`\u201C\u2018].*|.*\"|~\\w*|.*\\$[{(].*|\\$[A-Za-z_]\\w*|.*[-_.]\\$[A-Z_]+|.*%[A-Za-z_]{3,}%.*");
+
+    private ShellSyntax() {}
+
+    /** The first such name in a path that does not exist. Existing parents of an absolute path are taken as meant. */
+    static Optional<String> inNew(Path path) {
+        String found = null;
+        if (!Files.exists(path)) {
+            for (Path part = path;
+                    part != null && !(part.isAbsolute() && Files.exists(part));
+                    part = part.getParent()) {
+                String name = String.valueOf(part.getFileName());
+                found = UNEXPANDED.matcher(name).matches() ? name : found;
+            }
+        }
+        return Optional.ofNullable(found);
+    }
+}

@@ -1,0 +1,66 @@
+package io.raftkit.server.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TokenFileTest {
+    private static final String OLD = "0123456789abcdef-old";
+    private static final String NEW = "0123456789#abcdef-new";
+
+    @TempDir
+    private Path directory;
+
+    private Path write(String content) throws IOException {
+        return Files.writeString(
+                directory.resolve("tokens"), content.replace("OLD", OLD).replace("NEW", NEW));
+    }
+
+    private List<String> afterChangeTo(String content) throws IOException {
+        TokenFile file = new TokenFile("adminTokenFile", write("OLD"), true);
+        write(content);
+        file.reload(Spelling.FLAGS);
+        return file.tokens();
+    }
+
+    @Test
+    void commentsAreNoTokens() throws IOException {
+        Path file = write("\uFEFF#rotated-in-december\r\n  # OLD\r\n#OLD\r\n\r\nNEW\t# for the office\r\n");
+
+        assertThat(new TokenFile("adminTokenFile", file, true).tokens()).containsExactly(NEW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#OLD", "# OLD", "// OLD", "; OLD", "# revoked"})
+    void tokenThatIsCommentedOutEnds(String line) throws IOException {
+        assertThat(afterChangeTo(line)).isEmpty();
+        assertThat(afterChangeTo(line + "\nNEW")).containsExactly(NEW);
+    }
+
+    @Test
+    void slipInAnotherLineKeepsNoRemovedTokenInForce() throws IOException {
+        assertThat(afterChangeTo("NEW\nshort")).containsExactly(NEW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "01234"})
+    void halfWrittenFileKeepsTheTokens(String content) throws IOException {
+        assertThat(afterChangeTo(content)).containsExactly(OLD);
+    }
+
+    @Test
+    void startWithOnlyCommentsNamesTheSettingThatReadsThemAsTokens() throws IOException {
+        Path file = write("#OLD");
+
+        assertThatThrownBy(() -> new TokenFile("adminTokenFile", file, true)).hasMessageContaining("--hash-in-tokens");
+        assertThat(new TokenFile("adminTokenFile", file, false).tokens()).containsExactly("#" + OLD);
+    }
+}
