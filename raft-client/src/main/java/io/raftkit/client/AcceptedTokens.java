@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * The tokens that a {@link ClientPort} accepts. A permission has several during a rotation, and none if no client may
- * have it. Without any token, every client is refused.
+ * have it. Without any token, every client is refused, unless its server has files of tokens too.
  *
  * @param toRead these allow queries, events and the status of servers
  * @param toWrite these also allow sessions

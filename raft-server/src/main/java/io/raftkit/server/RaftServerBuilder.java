@@ -103,7 +103,7 @@ public final class RaftServerBuilder {
 
     /**
      * Names the application in its data directory, which a server with another name, or none, then refuses. Without a
-     * name, only the package of a lone node's state machine tells applications apart.
+     * name, the server guesses by the packages of its classes.
      */
     public RaftServerBuilder applicationName(String name) {
         return parsed(Settings.APPLICATION_NAME, name);

@@ -26,9 +26,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Applies one {@link AccessPolicy} to the ports of a server, and to nodes that ask to join. */
 final class Security {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
+
     private final ServerSpec spec;
     private final SecuritySpec settings;
     private final AccessPolicy policy;
@@ -45,6 +49,12 @@ final class Security {
         Supplier<AcceptedTokens> code = settings.clientPort().acceptedTokens().orElse(null);
         this.isPortSeparate = code != null && settings.has(Settings.SEPARATE_TOKENS);
         this.policy = new AccessPolicy(spec.id(), files, isPortSeparate ? null : code);
+        if (policy.hasTokensInCode() && (files.containsKey(Role.WRITE) || files.containsKey(Role.ADMINISTER))) {
+            LOG.warn(spec.spelling()
+                    .text(
+                            "{} has tokens in code and in files, and accepts both at all ports, unless you set {separateTokens}",
+                            spec.id()));
+        }
         HostPort http = spec.plan().self().http();
         if (http != null && !settings.peers().plainText()) {
             accessAt(http).requireAllowed(spec.id());
@@ -115,7 +125,11 @@ final class Security {
         objection.ifPresentOrElse(
                 reason -> policy.audit().refused(what, null, from, reason),
                 () -> policy.audit().admitted(what, from));
-        return objection;
+        boolean mayBeOfCode = policy.hasTokensInCode() && settings.admission() == null;
+        return mayBeOfCode
+                ? objection.map(reason ->
+                        spec.spelling().text("{}; with {separateTokens}, tokens in code do not count here", reason))
+                : objection;
     }
 
     private JoinRules joinRules() {

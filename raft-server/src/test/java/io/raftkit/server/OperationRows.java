@@ -144,7 +144,8 @@ record OperationRows(AdministeredServers on) {
                                 .contains(N1)),
                 remove("b").then(() -> !on.stores(1, "b")),
                 remove("b").refused(FailureCode.NO_GROUP),
-                move("d", 2).after(() -> beginMove("d", silent)).refused(FailureCode.CONFLICT));
+                move("d", 2).after(() -> beginMove("d", silent)).refused(FailureCode.CONFLICT),
+                drain(2).after(() -> beginDrain(silent)).refused(FailureCode.CONFLICT));
     }
 
     private long count(String group) {
@@ -158,6 +159,15 @@ record OperationRows(AdministeredServers on) {
         var unused = on.client(ADMIN_TOKEN).hosts().move(N1, GroupId.of(group), target);
         AdministeredServers.await(
                 "the move", () -> on.http(ADMIN_TOKEN, "GET /groups/" + group).contains("moving"));
+    }
+
+    private void beginDrain(Endpoint target) {
+        on.create("e", 1);
+        var unused = on.client(ADMIN_TOKEN).hosts().drain(N1, List.of(target));
+        AdministeredServers.await(
+                "the drain",
+                () -> on.http(ADMIN_TOKEN, "GET /status")
+                        .contains("\"remaining\":" + on.host(1).stored().size()));
     }
 
     private Row atNode(Operation operation, String http, Function<RemoteAdministration, CompletableFuture<?>> call) {

@@ -3,6 +3,8 @@ package io.raftkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.client.access.AccessPolicy;
+import io.raftkit.client.access.Role;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -115,7 +117,9 @@ class SecurityTest {
     void tokensInCodeProtectHttpAndJoiningUnlessTheyAreSeparate() {
         settings.clientOptions(port -> port.tokens("r".repeat(16), "w".repeat(16), "a".repeat(16)));
         Admission closed = security().admission(id -> false);
-        assertThat(closed.objection(APPLICANT, Bytes.EMPTY).orElseThrow()).contains("'openJoin'");
+        assertThat(closed.objection(APPLICANT, Bytes.EMPTY).orElseThrow()).contains("'separateTokens'");
+        assertThat(refusal(":1", "/leader", Map.of("authorization", "Bearer " + "w".repeat(16))))
+                .contains("'separateTokens'");
         assertThat(closed.objection(APPLICANT, closed.proof(APPLICANT))).isEmpty();
         assertThat(refusal(":1", "/backup", Map.of())).contains("'separateTokens'");
         assertThat(refusal(":1", "/backup", Map.of("authorization", "Bearer " + "a".repeat(16))))
@@ -150,6 +154,24 @@ class SecurityTest {
         settings.set("hashInTokens", "true");
 
         assertThat(refusal(":1", "/a=b", headers)).isEmpty();
+    }
+
+    @Test
+    void codeCanLimitTheTokenOfAFileAtTheClientPort() {
+        settings.clientTokenFile(token).clientOptions(port -> port.tokens("0123456789abcdef", "w".repeat(16)));
+
+        assertThat(security().policy().roleOf(AccessPolicy.Port.CLIENT, "0123456789abcdef"))
+                .contains(Role.READ);
+        assertThat(security().policy().roleOf(AccessPolicy.Port.HTTP, "0123456789abcdef"))
+                .contains(Role.WRITE);
+    }
+
+    @Test
+    void openAdminOpensNothingBesideAnAdminTokenInCode() {
+        settings.set("openAdmin", "true")
+                .clientOptions(port -> port.tokens("r".repeat(16), "w".repeat(16), "a".repeat(16)));
+
+        assertThat(refusal(":1", "/leader", Map.of())).contains("needs a token");
     }
 
     @Test

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -81,7 +82,7 @@ class ServerSettingsTest {
                         .maxCommandBytes(2 << 20)
                         .snapshotEntries(7)
                         .build());
-        assertThat(spec.network().tcp().io()).isEqualTo(NettyIo.NIO);
+        assertThat(Objects.requireNonNull(spec.network().tcp()).io()).isEqualTo(NettyIo.NIO);
         assertThat(spec.security().peers().plainText()).isTrue();
         assertThat(spec.warnings()).isEmpty();
         assertThat(spec.plan().others()).containsExactly(Endpoint.parse("n1=:1"));
@@ -140,7 +141,7 @@ class ServerSettingsTest {
 
         StoreSpec stores = builder.id("n1").members("n1=:1").spec().stores();
         assertThat(stores.snapshotFiles().keep()).isEqualTo(5);
-        assertThat(stores.directory().path()).hasToString("a");
+        assertThat(Objects.requireNonNull(stores.directory()).path()).hasToString("a");
     }
 
     private RaftServerBuilder complete() {
@@ -191,6 +192,15 @@ class ServerSettingsTest {
 
         assertThat(builder.set(name, value).spec().warnings())
                 .containsExactly("'" + name + "' has no effect beside the other settings");
+    }
+
+    @Test
+    void settingsThatDependOnAPortAreReported() {
+        complete().http(":2").set("clientAddress", "a:1").clientOptions(port -> port.maxConnections(5));
+
+        assertThat(builder.spec().warnings())
+                .map(line -> line.split(" ", 2)[0])
+                .containsExactly("'clientAddress'", "clientOptions(..)");
     }
 
     @Test

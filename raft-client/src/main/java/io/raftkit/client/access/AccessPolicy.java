@@ -6,11 +6,13 @@ import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -110,12 +112,19 @@ public final class AccessPolicy {
                 .toList();
     }
 
-    /** The highest role that a token has in a request. All comparisons run, in constant time, to reveal nothing. */
-    public Optional<Role> roleOf(String token) {
+    /** The highest role that a token has in a request. Code can limit a file's token at the client port. */
+    public Optional<Role> roleOf(Port port, String token) {
+        Optional<Role> inCode = highestRole(token, role -> fromCode.getOrDefault(role, Set.of()));
+        Optional<Role> anywhere = highestRole(token, this::tokensOf);
+        return port == Port.CLIENT && inCode.isPresent() ? inCode : anywhere;
+    }
+
+    /** All comparisons run, in constant time, so that timing reveals nothing. */
+    private static Optional<Role> highestRole(String token, Function<Role, Collection<String>> tokens) {
         byte[] shown = token.getBytes(StandardCharsets.UTF_8);
         Role highest = null;
         for (Role role : List.of(Role.MONITOR, Role.READ, Role.WRITE, Role.ADMINISTER)) {
-            for (String accepted : tokensOf(role)) {
+            for (String accepted : tokens.apply(role)) {
                 highest = MessageDigest.isEqual(shown, accepted.getBytes(StandardCharsets.UTF_8)) ? role : highest;
             }
         }

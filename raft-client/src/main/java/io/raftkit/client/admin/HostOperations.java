@@ -54,6 +54,9 @@ public final class HostOperations {
     private final Runnable onChange;
     private volatile @Nullable CompletableFuture<Void> drain;
 
+    /** Guarded by this object. */
+    private List<NodeId> drainTargets = List.of();
+
     private HostOperations(RaftHost host, @Nullable Path uploads, boolean isOfServer, Runnable onChange) {
         this.host = host;
         this.workers = new Workers(host.id());
@@ -197,12 +200,16 @@ public final class HostOperations {
         return move.result().copy();
     }
 
-    /** Moves all replicas, or waits for the drain that runs. */
+    /** Moves all replicas, or waits for the drain that runs if that uses no other targets. */
     public synchronized CompletableFuture<Void> drain(Collection<Endpoint> targets) {
         CompletableFuture<Void> running = drain;
+        List<NodeId> ids = targets.stream().map(Endpoint::id).toList();
         if (running == null || running.isDone()) {
             running = placed(host.drain(targets, progress -> onChange.run()));
             drain = running;
+            drainTargets = ids;
+        } else if (!ids.containsAll(drainTargets)) {
+            throw FailureCode.CONFLICT.failure(host.id() + " is being drained already, to " + drainTargets);
         }
         return running.copy();
     }

@@ -53,9 +53,11 @@ public record WholeGroups(NodeId home, Hosts hosts) {
     }
 
     private CompletableFuture<Void> createInSteps(GroupId group, List<Endpoint> members, List<List<NodeId>> steps) {
-        CompletableFuture<Outcomes> all = completedFuture(Outcomes.NONE);
-        for (List<NodeId> step : steps) {
+        List<NodeId> owners = steps.get(0); // only they can tell whether the members are those of the group
+        CompletableFuture<Outcomes> all = Outcomes.of(owners, id -> hosts.create(id, group, members));
+        for (List<NodeId> step : steps.subList(1, steps.size())) {
             all = all.thenCompose(before -> before.refusal().isPresent()
+                            || (before.done().isEmpty() && !owners.isEmpty())
                     ? completedFuture(before)
                     : Outcomes.of(step, id -> hosts.create(id, group, members)).thenApply(before::plus));
         }

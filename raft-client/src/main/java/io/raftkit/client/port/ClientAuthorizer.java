@@ -39,7 +39,7 @@ public final class ClientAuthorizer {
     /** Null if the client may do nothing. */
     @Nullable
     Role roleOf(String token) {
-        return policy.roleOf(token)
+        return policy.roleOf(AccessPolicy.Port.CLIENT, token)
                 .or(() -> policy.withoutToken(AccessPolicy.Port.CLIENT, isLoopbackOnly))
                 .orElse(null);
     }
@@ -72,7 +72,12 @@ public final class ClientAuthorizer {
     /** Logs the outcome of an administrative request. All pieces of a backup are one call. */
     void answered(String from, String group, Frame request, Frame reply) {
         boolean isFailure = reply.kind() == Kind.FAILURE;
-        if (isFailure || !ServedBackups.includes(request) || request.text().equals(Requests.BEGIN_BACKUP)) {
+        boolean isLaterPiece = switch (Requests.operation(request).orElseThrow()) {
+            case BACKUP -> !request.text().equals(Requests.BEGIN_BACKUP);
+            case UPLOAD_BACKUP -> request.value() > 0;
+            default -> false;
+        };
+        if (isFailure || !isLaterPiece) {
             policy.audit()
                     .called(
                             described(group, request),

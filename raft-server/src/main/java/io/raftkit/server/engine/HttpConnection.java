@@ -426,8 +426,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private void sendRest(@Nullable Bytes part, @Nullable Throwable failure) {
         if (part == null) {
             LOG.info(
-                    "aborted the response to {}: {}",
-                    request,
+                    "aborted the response to a {} request: {}",
+                    request.method(),
                     failure == null ? "" : ErrorText.of(Failures.causeOf(failure)));
             // Otherwise a client without chunked encoding would mistake the close for the end of the body.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);

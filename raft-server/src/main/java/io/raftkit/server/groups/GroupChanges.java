@@ -17,7 +17,6 @@ import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.server.setup.Json;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -90,9 +89,13 @@ record GroupChanges(HostView view, OtherServers others, HostOperations operation
     /** {@code POST /drain}. */
     CompletableFuture<HttpResponse> drain(HttpRequest request) {
         Input body = Input.body(request, "no body, or {\"to\": [\"n4\", \"n5=host5:7000\"]}", "to");
-        Collection<Endpoint> targets =
-                body.has("to") ? endpoints(body, "to") : view.others().values();
-        return orAccepted(noContent(operations.drain(targets)), "the drain continues: see GET /status");
+        CompletableFuture<Void> drain = body.has("to")
+                ? operations.drain(endpoints(body, "to"))
+                : operations
+                        .lastDrain()
+                        .filter(last -> !last.isDone())
+                        .orElseGet(() -> operations.drain(view.others().values()));
+        return orAccepted(noContent(drain), "the drain continues: see GET /status");
     }
 
     /** {@code PUT /groups/NAME/restore?offset=N}. */

@@ -69,7 +69,9 @@ public final class HttpAuthorizer {
     public Optional<HttpResponse> refusal(HttpRequest request, String from) {
         Role needed = RouteRoles.needed(request, options.isHost).orElse(null);
         String token = token(request);
-        Role role = token.isEmpty() ? null : policy.roleOf(token).orElse(null);
+        Role role = token.isEmpty()
+                ? null
+                : policy.roleOf(AccessPolicy.Port.HTTP, token).orElse(null);
         if (needed == null || (role != null && role.includes(needed))) {
             return Optional.empty();
         }
@@ -95,8 +97,17 @@ public final class HttpAuthorizer {
         String what = request
                 + (request.rawQuery() == null ? "" : "?" + request.rawQuery())
                 + (isUpload ? "" : " " + request.body().toUtf8());
-        return answer.whenComplete((response, failure) -> policy.audit()
-                .called(what, Role.ADMINISTER, from, failure == null ? outcome(response) : "failed: " + failure));
+        boolean isLaterPiece = isUpload && String.valueOf(request.rawQuery()).matches("offset=[1-9][0-9]*");
+        return answer.whenComplete((response, failure) -> {
+            if (failure != null || !isLaterPiece || response.status() >= HttpResponse.BAD_REQUEST) {
+                policy.audit()
+                        .called(
+                                what,
+                                Role.ADMINISTER,
+                                from,
+                                failure == null ? outcome(response) : "failed: " + failure);
+            }
+        });
     }
 
     private static String outcome(HttpResponse answer) {
@@ -115,7 +126,10 @@ public final class HttpAuthorizer {
 
     /** Backups stay closed, because they contain all data. */
     private boolean canBeOpened(HttpRequest request) {
-        return isOnLoopback && !options.isHost && !request.rawPath().equals(BackupRoute.PATH);
+        return isOnLoopback
+                && policy.tokensOf(Role.ADMINISTER).isEmpty()
+                && !options.isHost
+                && !request.rawPath().equals(BackupRoute.PATH);
     }
 
     private HttpResponse lacking(HttpRequest request, @Nullable Role role, Role needed) {
@@ -137,9 +151,10 @@ public final class HttpAuthorizer {
         }
         if (role != null) {
             return forbidden(
-                    "this token has the role {}: this request needs {}",
+                    "this token has the role {}: this request needs {}{}",
                     role.word(),
-                    needed == Role.ADMINISTER ? "the administrators' token" : "the role " + needed.word());
+                    needed == Role.ADMINISTER ? "the administrators' token" : "the role " + needed.word(),
+                    oldWay);
         }
         return new HttpResponse(
                 HttpResponse.UNAUTHORIZED,

@@ -130,6 +130,11 @@ public final class GivenSettings {
         return peek(setting).or(() -> Optional.ofNullable(setting.initial()));
     }
 
+    /** Takes back the reading of a setting that has turned out to have no effect. */
+    void discard(String name) {
+        read.removeIf(setting -> setting.name().equals(name));
+    }
+
     /** The value of a setting that has a default. */
     <T> T get(Setting<T> setting) {
         return find(setting).orElseThrow();

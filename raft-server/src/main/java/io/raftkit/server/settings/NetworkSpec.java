@@ -35,7 +35,10 @@ public record NetworkSpec(
             peers.requireAllowed(plan);
             listen = given.orNull(Settings.LISTEN);
             NettyOptions.Builder options = Settings.OF_NETWORK.applied(given, NettyOptions.builder());
-            self.httpForOthers().ifPresent(http -> options.clientAddress(http.toString()));
+            self.httpForOthers().ifPresent(http -> {
+                options.clientAddress(http.toString());
+                given.discard("clientAddress");
+            });
             tcp = peers.applyTo(options).build();
         }
         if (listen != null) {

@@ -70,6 +70,9 @@ public record SecuritySpec(
         port = given.find(Settings.CLIENT_OPTIONS)
                 .orElse(UnaryOperator.identity())
                 .apply(port);
+        if (self.clients() == null && port.acceptedTokens().isEmpty() && !given.has(Settings.ADVERTISE)) {
+            given.discard(Settings.CLIENT_OPTIONS.name());
+        }
         SecuritySpec spec = new SecuritySpec(peers, Map.copyOf(files), port, admission, Set.copyOf(switches));
         spec.requireConsistent(self, given.has(Settings.GROUPS));
         return spec;

@@ -7,19 +7,22 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The file {@code owner} of a data directory. It keeps out other nodes, and other applications, which would apply
  * foreign commands and replace the data by their next snapshot.
  *
  * @param server the first line, such as {@code node=n1} or {@code host=n1}
- * @param machine the class of the state machine; may be empty
+ * @param machine the class of the state machine or, for a host, any class of the application; may be empty
  * @param application the name that the application has given itself; may be empty
  */
 public record OwnerFile(String server, String machine, String application) {
     static final String NAME = "owner";
+    static final String HOST = "host=";
 
     private static final String MACHINE = "machine=";
     private static final String APPLICATION = "application=";
@@ -46,10 +49,14 @@ public record OwnerFile(String server, String machine, String application) {
         return name;
     }
 
-    /** The class to record. That of a lambda changes with the code around it, so it is left out. */
+    /** The class to record; for a lambda, the class around it. */
     public static String classOf(Object application) {
-        Class<?> type = application.getClass();
-        return type.isSynthetic() || type.isHidden() ? "" : type.getName();
+        return application.getClass().getName().replaceFirst("\\$\\$Lambda.*", "");
+    }
+
+    /** The file after a start. A function that the JDK has composed says nothing, so the recorded class stays. */
+    OwnerFile usedBy(String type, String name) {
+        return new OwnerFile(server, type.startsWith("java.") ? machine : type, name);
     }
 
     static OwnerFile in(Path directory) throws IOException {
@@ -68,18 +75,18 @@ public record OwnerFile(String server, String machine, String application) {
     }
 
     /**
-     * Checks that the data is that of {@code next}. A recorded name decides alone. Without one, the packages of the
+     * Checks that the data is that of an application. A recorded name decides alone. Without one, the packages of the
      * classes do, so that a class may be renamed, or replaced by one with its state on disk.
      *
-     * @param former the name or class whose data {@code next} takes over; may be empty
+     * @param former the name or class whose data it takes over; may be empty
      */
-    void requireSameApplication(Path directory, OwnerFile next, String former) {
+    void requireSameApplication(Path directory, String type, String name, String former) {
         boolean isNamed = !application.isEmpty();
         String last = isNamed ? application : machine;
-        if (last.equals(former) || (isNamed ? application.equals(next.application) : mayBe(next.machine))) {
+        if (last.equals(former) || (isNamed ? application.equals(name) : mayBe(type))) {
             return;
         }
-        if (isNamed && next.application.isEmpty()) {
+        if (isNamed && name.isEmpty()) {
             throw BadInputException.of(
                     "{} contains the data of the application {}: if this is that application, set {applicationName};"
                             + " otherwise name another directory with {directory}",
@@ -91,14 +98,23 @@ public record OwnerFile(String server, String machine, String application) {
                         + " understands those commands and snapshots, set {formerMachine} to {}",
                 directory,
                 Endpoint.printable(last),
-                isNamed ? next.application : next.machine,
+                isNamed ? name : type,
                 Endpoint.printable(last));
     }
 
     private boolean mayBe(String other) {
         return ANONYMOUS.matcher(machine).matches()
                 || ANONYMOUS.matcher(other).matches()
-                || packageOf(machine).equals(packageOf(other));
+                || packageOf(machine).equals(packageOf(other))
+                || (server.startsWith(HOST) && isInThisProgram(machine));
+    }
+
+    /** The code that sets up groups may move anywhere in its program. Only a program without any of it is another. */
+    private static boolean isInThisProgram(String type) {
+        ClassLoader loader = Objects.requireNonNullElse(
+                Thread.currentThread().getContextClassLoader(), OwnerFile.class.getClassLoader());
+        return Stream.of(type.replace('.', '/') + ".class", packageOf(type).replace('.', '/'))
+                .anyMatch(path -> !path.isEmpty() && loader.getResource(path) != null);
     }
 
     private static String packageOf(String type) {

@@ -34,7 +34,7 @@ public final class ServerDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerDirectory.class);
     private static final String OWNER = OwnerFile.NAME;
     private static final String PREFIX = "node=";
-    private static final String HOST = "host=";
+    private static final String HOST = OwnerFile.HOST;
     private static final Pattern OF_HOST = Pattern.compile("host (\\S+) ");
 
     private static final String UNFINISHED = "unfinished import";
@@ -76,9 +76,9 @@ public final class ServerDirectory implements AutoCloseable {
     public void claimFor(String machine, String application, String former) {
         try {
             OwnerFile last = OwnerFile.in(path);
-            OwnerFile next = new OwnerFile(last.server(), machine, application);
+            OwnerFile next = last.usedBy(machine, application);
             if (Files.exists(log()) || !last.application().isEmpty()) {
-                last.requireSameApplication(path, next, former);
+                last.requireSameApplication(path, machine, application, former);
             }
             if (!next.equals(last)) {
                 next.writeTo(path);

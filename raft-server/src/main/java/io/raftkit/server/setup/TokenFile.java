@@ -60,8 +60,7 @@ public final class TokenFile {
             List<String> valid = entries(text, hasComments).stream()
                     .filter(TokenFile::isToken)
                     .toList();
-            boolean isMeant =
-                    !valid.isEmpty() || text.contains("#") || tokens.stream().anyMatch(text::contains);
+            boolean isMeant = !valid.isEmpty() || tokens.stream().anyMatch(text::contains);
             if (isMeant && !valid.equals(tokens)) {
                 LOG.info("{} has changed, and has {} token(s)", file, valid.size());
                 tokens = valid;

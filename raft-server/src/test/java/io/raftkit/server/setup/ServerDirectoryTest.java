@@ -122,14 +122,30 @@ class ServerDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"com.bank.Main", "java.util.function.Consumer"})
-    void lambdaOpensADirectoryThatRecordsTheClassOfAnEarlierOne(String earlier) throws IOException {
+    @ValueSource(strings = {"io.raftkit.fixtures.Echo", "io.raftkit.fixtures.Renamed", "java.util.function.Consumer"})
+    void setupOfGroupsMayBeComposedOrMoveWithinItsProgram(String earlier) throws IOException {
         Consumer<String> setup = group -> {};
-        use(earlier, "");
+        Files.writeString(root.resolve("owner"), "host=1\nmachine=" + earlier);
 
-        use(OwnerFile.classOf(setup.andThen(setup)), "");
+        host(setup);
+        host(setup.andThen(setup));
 
-        assertThat(root.resolve("owner")).hasContent("node=1\nmachine=");
+        assertThat(root.resolve("owner"))
+                .hasContent("host=1\nmachine=" + getClass().getName());
+    }
+
+    @Test
+    void hostRefusesTheDirectoryOfAnotherProgram() throws IOException {
+        Files.writeString(root.resolve("owner"), "host=1\nmachine=com.bank.Main");
+
+        assertThatThrownBy(() -> host(group -> {})).hasMessageContaining("contains the data of com.bank.Main");
+    }
+
+    private void host(Consumer<String> setup) throws IOException {
+        try (ServerDirectory directory = ServerDirectory.openForHost(root, NodeId.of("1"), false)) {
+            Files.createDirectories(directory.log());
+            directory.claimFor(OwnerFile.classOf(setup), "", "");
+        }
     }
 
     private void use(String machine, String former) throws IOException {

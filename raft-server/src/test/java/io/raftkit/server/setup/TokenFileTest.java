@@ -39,7 +39,7 @@ class TokenFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"#OLD", "# OLD", "// OLD", "; OLD", "# revoked"})
+    @ValueSource(strings = {"#OLD", "# OLD", "// OLD", "; OLD"})
     void tokenThatIsCommentedOutEnds(String line) throws IOException {
         assertThat(afterChangeTo(line)).isEmpty();
         assertThat(afterChangeTo(line + "\nNEW")).containsExactly(NEW);
@@ -51,7 +51,7 @@ class TokenFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "01234"})
+    @ValueSource(strings = {"", "01234", "# managed by a script"})
     void halfWrittenFileKeepsTheTokens(String content) throws IOException {
         assertThat(afterChangeTo(content)).containsExactly(OLD);
     }

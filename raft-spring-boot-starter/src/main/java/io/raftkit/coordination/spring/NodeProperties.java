@@ -40,7 +40,7 @@ final class NodeProperties {
         Map<String, String> all = new LinkedHashMap<>();
         if (given.inMemory()) {
             LOG.warn("raftkit.coordination.in-memory is set: this instance shares no locks with others, and forgets all"
-                    + " data when it stops");
+                    + " data when it stops. It ignores the properties for addresses, files and TLS");
             all.put("in-memory", "true");
         } else {
             addCluster(given, hostName, all);

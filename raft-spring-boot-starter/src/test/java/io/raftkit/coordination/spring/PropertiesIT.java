@@ -1,9 +1,13 @@
 package io.raftkit.coordination.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.RaftNode;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.spring.Applications.Plain;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.server.RaftServer;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +69,19 @@ class PropertiesIT {
         FailureAnalysis analysis =
                 new SetupFailureAnalyzer(new StandardEnvironment()).analyze(Objects.requireNonNull(failure));
         return analysis == null ? "" : analysis.getDescription() + analysis.getAction();
+    }
+
+    @Test
+    void configOfACustomizerKeepsTheProperties() {
+        RaftConfig own = RaftConfig.builder().snapshotEntries(5).build();
+        with("in-memory=true settings.max-command-bytes=5000")
+                .withBean(RaftServerCustomizer.class, () -> server -> server.config(own))
+                .run(context -> {
+                    RaftNode node = context.getBean(Coordination.class).server().node();
+                    assertThatThrownBy(() ->
+                                    node.propose(Bytes.wrap(new byte[6000])).join())
+                            .hasMessageContaining("5000");
+                });
     }
 
     @Test

@@ -205,6 +205,19 @@ class SecurityGuideIT {
     }
 
     @Test
+    void memberThatJoinsIsLoggedOnce() throws IOException {
+        RaftServer first = start(member("1").members(members.get(0)));
+
+        start(member("2").join(members.get(0)));
+
+        Eventually.holds(
+                "it votes", () -> first.node().status().configuration().voters().size() == 2);
+        assertThat(log)
+                .filteredOn(line -> line.startsWith("1: JOIN 2, role join, from "))
+                .hasSize(1);
+    }
+
+    @Test
     void authorityOfTheMembersIsRefusedForClients() throws IOException {
         RaftServerBuilder builder = member("1").arguments(words("--tls-client-trust ca.pem"));
 
