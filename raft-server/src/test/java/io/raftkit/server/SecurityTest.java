@@ -149,7 +149,7 @@ class SecurityTest {
     void tokenThatLooksLikeACommentNeedsHashInTokens() throws IOException {
         settings.clientTokenFile(Files.writeString(token, "#0123456789abcdef\nfedcba9876543210"));
         Map<String, String> headers = Map.of("authorization", "Bearer #0123456789abcdef");
-        assertThat(refusal(":1", "/a=b", headers)).contains("'hashInTokens'");
+        assertThat(refusal(":1", "/a=b", headers)).contains("token is wrong", "'hashInTokens'");
 
         settings.set("hashInTokens", "true");
 

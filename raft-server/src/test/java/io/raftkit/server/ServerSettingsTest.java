@@ -90,7 +90,7 @@ class ServerSettingsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-        --election-timeot=3s      | there is no setting --election-timeot, but electionTimeout
+        --election-timeot=3s      | there is no setting --election-timeot, but --election-timeout
         --election-timeout=3      | --election-timeout: expected a time such as 500ms
         --max-command-bytes=4GiB  | up to 2147483647, not '4GiB'
         --keep=1.5                | expected a whole number

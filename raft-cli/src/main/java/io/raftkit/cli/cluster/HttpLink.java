@@ -94,10 +94,12 @@ final class HttpLink {
     IOException failure(String server, IOException cause) {
         for (Throwable each = cause; each != null; each = each.getCause()) {
             if (each instanceof CertificateException) {
-                return new IOException(
-                        "the certificate of " + server + " is refused: name its authority with --tls-trust and, if it"
-                                + " names only the node, use --server ID=https://" + server,
-                        cause);
+                String remedy = trust == null
+                        ? "name its authority with --tls-trust"
+                        : each.getCause() != null
+                                ? "check its dates, and that --tls-trust has its authority"
+                                : "name the node that it is for, with --server ID=https://" + server;
+                return new IOException("the certificate of " + server + " is refused: " + remedy, cause);
             }
         }
         return new IOException(

@@ -156,11 +156,13 @@ public final class HttpAuthorizer {
                     needed == Role.ADMINISTER ? "the administrators' token" : "the role " + needed.word(),
                     oldWay);
         }
+        String reason = token(request).isEmpty()
+                ? "this request needs a token: send the header 'Authorization: Bearer TOKEN'"
+                : "this token is wrong, or was revoked";
         return new HttpResponse(
                 HttpResponse.UNAUTHORIZED,
                 Map.of("Content-Type", "text/plain; charset=utf-8", "WWW-Authenticate", "Bearer"),
-                Bytes.utf8(
-                        "this request needs a token: send the header 'Authorization: Bearer TOKEN'" + oldWay + "\n"));
+                Bytes.utf8(reason + oldWay + "\n"));
     }
 
     private Optional<HttpResponse> ofWebPage(HttpRequest request) {

@@ -61,7 +61,7 @@ public record SecuritySpec(
         if (admission == null) {
             switches.addAll(List.of(Settings.OPEN_JOIN, Settings.ANNOUNCED_ONLY));
         }
-        if (self.http() != null && !isInMemory) {
+        if (self.http() != null) {
             switches.add(Settings.HTTPS);
         }
         switches.removeIf(setting -> !given.get(setting));
@@ -88,7 +88,9 @@ public record SecuritySpec(
         }
         if (has(Settings.HTTPS) && peers.tls() == null) {
             throw BadInputException.of(
-                    "{https} needs a certificate: give node {} {tlsCert}, {tlsKey} and {tlsTrust}", self.id());
+                    "{https} needs a certificate: give node {} {tlsCert}, {tlsKey} and {tlsTrust},"
+                            + " and not {inMemory}",
+                    self.id());
         }
         boolean hasJoinToken = tokenFiles.containsKey(Role.JOIN);
         if (has(Settings.OPEN_JOIN) && (hasJoinToken || has(Settings.ANNOUNCED_ONLY))) {

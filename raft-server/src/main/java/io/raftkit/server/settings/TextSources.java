@@ -66,6 +66,7 @@ public final class TextSources {
         List<String> similar = ALL.values().stream()
                 .map(Setting::name)
                 .filter(other -> !start.isEmpty() && key(other).startsWith(start))
+                .map(other -> written.startsWith("--") ? Spelling.FLAGS.of(other) : other)
                 .distinct()
                 .sorted()
                 .toList();

@@ -122,8 +122,9 @@ public final class ServerDirectory implements AutoCloseable {
         }
         ShellSyntax.inNew(path).ifPresent(name -> {
             throw BadInputException.of(
-                    "{directory} contains {}, which only a shell replaces, so the data would go to {}: write the path"
-                            + " without quotes, ~ and variables or, if you mean that directory, create it first",
+                    "the path of the data directory contains {}, which only a shell replaces, so the data"
+                            + " would go to {}: write it without quotes, ~ and variables or, if you mean that"
+                            + " directory, create it first",
                     name,
                     path.toAbsolutePath());
         });

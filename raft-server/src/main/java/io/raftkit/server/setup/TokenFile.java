@@ -20,20 +20,25 @@ public final class TokenFile {
     private static final int MIN_CHARACTERS = 16;
     private static final int MAX_BYTES = 4096;
 
+    /** A file that stays the same for so many reloads is not half written. */
+    static final int RELOADS_TO_SETTLE = 10;
+
     private final Explanation setting;
     private final boolean hasComments;
     private final Path file;
     private volatile List<String> tokens;
 
-    /** Whether the last reload has failed. */
-    private boolean isBroken;
+    // Guarded by this object.
+    private String lastText = "";
+    private long sameReloads;
+    private String lastProblem = "";
 
     /**
      * Reads the file.
      *
      * @param setting the name of the setting that names it
      * @param hasComments false if a token may begin with {@code #}
-     * @throws BadInputException if it cannot be read or has no valid token
+     * @throws BadInputException if it cannot be read, is empty, or has a malformed line
      */
     public TokenFile(String setting, Path file, boolean hasComments) {
         this.setting = Explanation.naming(setting);
@@ -42,17 +47,20 @@ public final class TokenFile {
         String text = read();
         this.tokens = entries(text, hasComments);
         requireValid(text);
+        if (tokens.isEmpty()) {
+            LOG.warn("{} has only comments, so nobody has its role", file);
+        }
         ServerDirectory.warnIfReadable(file, "chmod 600 " + file);
     }
 
-    /** The tokens in the order of the file; none if all were commented out since the start. */
+    /** The tokens in the order of the file; none if all are commented out. */
     public List<String> tokens() {
         return tokens;
     }
 
     /**
-     * Reads the file again. A file that is missing, or has nothing of a token in it, may be half written, so the earlier
-     * tokens stay. Otherwise only its valid lines count: a slip in one line must not keep a revoked token in force.
+     * Reads the file again. Only its valid lines count: a slip in one line must not keep a revoked token in force. A file
+     * without any token may be half written, so it counts only once it has settled; a missing or empty one never does.
      */
     public synchronized void reload(Spelling spelling) {
         try {
@@ -60,21 +68,22 @@ public final class TokenFile {
             List<String> valid = entries(text, hasComments).stream()
                     .filter(TokenFile::isToken)
                     .toList();
-            boolean isMeant = !valid.isEmpty() || tokens.stream().anyMatch(text::contains);
+            sameReloads = text.equals(lastText) ? sameReloads + 1 : 0;
+            lastText = text;
+            boolean isSettled = sameReloads >= RELOADS_TO_SETTLE && !text.isBlank();
+            boolean isMeant = isSettled || !valid.isEmpty() || tokens.stream().anyMatch(text::contains);
             if (isMeant && !valid.equals(tokens)) {
                 LOG.info("{} has changed, and has {} token(s)", file, valid.size());
                 tokens = valid;
             }
             requireValid(text);
-            isBroken = false;
+            lastProblem = "";
         } catch (BadInputException e) {
-            if (!isBroken) {
-                LOG.warn(
-                        "{} token(s) stay in force, but the server would not start again: {}",
-                        tokens.size(),
-                        e.explanation().in(spelling));
+            String problem = e.explanation().in(spelling);
+            if (!problem.equals(lastProblem)) {
+                LOG.warn("the server would not start again, and accepts {} token(s) now: {}", tokens.size(), problem);
             }
-            isBroken = true;
+            lastProblem = problem;
         }
     }
 
@@ -100,13 +109,17 @@ public final class TokenFile {
 
     private void requireValid(String text) {
         List<String> lines = entries(text, hasComments);
-        if (lines.isEmpty() && text.contains("#")) {
+        if (text.indexOf('\0') >= 0) {
+            throw BadInputException.of("{} {} seems to be UTF-16: save it as UTF-8", setting, file);
+        }
+        if (lines.isEmpty() && entries(text, false).stream().anyMatch(TokenFile::isToken)) {
             throw BadInputException.of(
-                    "{} {} has only comments: add a token or, if yours begins with #, set {hashInTokens}",
+                    "{} {} has only comments: if your token begins with #, set {hashInTokens};"
+                            + " if you mean to have none, put a space after each #",
                     setting,
                     file);
         }
-        if (lines.isEmpty() || !lines.stream().allMatch(TokenFile::isToken)) {
+        if (entries(text, false).isEmpty() || !lines.stream().allMatch(TokenFile::isToken)) {
             throw BadInputException.of(
                     "{} {} must contain one token a line, of at least {} characters without spaces, for instance the"
                             + " output of 'openssl rand -hex 32'",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,6 +55,33 @@ class TokenFileTest {
     @ValueSource(strings = {"", "01234", "# managed by a script"})
     void halfWrittenFileKeepsTheTokens(String content) throws IOException {
         assertThat(afterChangeTo(content)).containsExactly(OLD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"revoked", "NEW alice", "# nobody"})
+    void fileThatStaysWithoutATokenRevokes(String content) throws IOException {
+        TokenFile file = new TokenFile("adminTokenFile", write("OLD"), true);
+        write(content);
+
+        for (int i = 0; i <= TokenFile.RELOADS_TO_SETTLE; i++) {
+            assertThat(file.tokens()).containsExactly(OLD);
+            file.reload(Spelling.FLAGS);
+        }
+
+        assertThat(file.tokens()).isEmpty();
+    }
+
+    @Test
+    void serverStartsAfterItsLastTokenWasRevoked() throws IOException {
+        assertThat(new TokenFile("readTokenFile", write("# OLD"), true).tokens())
+                .isEmpty();
+    }
+
+    @Test
+    void otherEncodingIsNamed() throws IOException {
+        Path file = Files.writeString(directory.resolve("tokens"), OLD, StandardCharsets.UTF_16);
+
+        assertThatThrownBy(() -> new TokenFile("readTokenFile", file, true)).hasMessageContaining("UTF-16");
     }
 
     @Test

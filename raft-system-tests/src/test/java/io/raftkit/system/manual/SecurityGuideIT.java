@@ -148,7 +148,8 @@ class SecurityGuideIT {
     }
 
     @Test
-    void commandLineChecksTheCertificateOfHttps() throws IOException {
+    void commandLineChecksTheCertificateOfHttps() throws Exception {
+        shell(block(1).replace(",DNS:localhost,IP:127.0.0.1", ""));
         HostPort address =
                 start(member("1").members(members.get(0))).httpAddress().orElseThrow();
         String list = "member list --token-file monitor.token --server ";

@@ -60,7 +60,9 @@ public final class ReloadingCertificates {
             credentials.require(self.value(), Instant.now());
             contexts = TlsContexts.of(openSsl, credentials);
         } catch (IOException | GeneralSecurityException e) {
-            throw new TransportException(self + " has no certificate: " + e.getMessage() + " (" + source + ")", e);
+            String problem =
+                    source instanceof WithClientAuthorities ? " cannot serve clients: " : " has no certificate: ";
+            throw new TransportException(self + problem + e.getMessage() + " (" + source + ")", e);
         }
         log.info("uses a certificate that is valid until " + credentials.validUntil());
         noteTrust(objection(credentials));
