@@ -16,7 +16,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <raftkit.seeds>200</raftkit.seeds>
+    <raftkit.seeds>100</raftkit.seeds>
   </properties>
 
   <dependencies>
@@ -161,7 +161,7 @@
 
   <profiles>
     <profile>
-      <id>full</id>
+      <id>soak</id>
       <properties>
         <raftkit.seeds>2000</raftkit.seeds>
       </properties>

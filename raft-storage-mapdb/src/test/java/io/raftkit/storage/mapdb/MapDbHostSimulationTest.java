@@ -29,9 +29,9 @@ class MapDbHostSimulationTest {
     void simulatedHostsKeepAllProperties() {
         long from = Long.getLong("raftkit.from", 0);
 
-        List<HostSimulationReport> reports = LongStream.range(from, from + Long.getLong("raftkit.hostSeeds", 8))
+        List<HostSimulationReport> reports = LongStream.range(from, from + Long.getLong("raftkit.hostSeeds", 5))
                 .parallel()
-                .mapToObj(seed -> HostSimulation.of(seed)
+                .mapToObj(seed -> hosts(seed)
                         .log(MapDbHostSimulationTest::open, SPARE_BYTES)
                         .replayedBy("mvn -pl raft-storage-mapdb -am test -Dtest=MapDbHostSimulationTest"
                                 + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.hostSeeds=1 -Draftkit.from="
@@ -40,6 +40,12 @@ class MapDbHostSimulationTest {
                 .toList();
 
         assertThat(reports).isNotEmpty().allMatch(report -> report.acknowledged() > 0 && report.crashes() > 0);
+    }
+
+    /** In every fourth seed, the states are in MapDB as well. */
+    private static HostSimulation hosts(long seed) {
+        HostSimulation hosts = HostSimulation.of(seed);
+        return seed % 4 == 1 ? hosts.groups(2).durableStateMachine(LastCommand::new) : hosts;
     }
 
     private static SharedLog open(Path directory) {

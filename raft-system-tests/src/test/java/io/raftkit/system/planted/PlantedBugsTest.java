@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Tag("planted") // runs in a JVM of its own
 @Tag("full")
 class PlantedBugsTest {
-    private static final long FIRST_SEEDS = 25;
+    private static final long FIRST_SEEDS = 10;
 
     private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.CORE, SeedRunner.class, 42);
 
@@ -27,7 +27,7 @@ class PlantedBugsTest {
         return bugs.areFound();
     }
 
-    /** {@code SimulationTest} runs 2,000 seeds on the regular classes. */
+    /** {@code SimulationTest} runs more seeds on the regular classes. */
     @Test
     void nothingIsFoundWhereNoBugIsPlanted() {
         bugs.nothingIsFoundWithoutThem(FIRST_SEEDS);

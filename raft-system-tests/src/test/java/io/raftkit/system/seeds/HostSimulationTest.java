@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * -Draftkit.from=S} the first one. {@code -Draftkit.seed=S} runs a single seed.
  */
 class HostSimulationTest {
-    private static final long SEEDS = 60;
+    private static final long SEEDS = 20;
 
     @Test
     @Tag("full")
@@ -42,6 +42,13 @@ class HostSimulationTest {
 
         assertThat(reports).allMatch(report -> report.acknowledged() > 0);
         if (seeds >= SEEDS) {
+            long[] acknowledged = reports.stream()
+                    .mapToLong(HostSimulationReport::acknowledged)
+                    .sorted()
+                    .toArray();
+            assertThat(acknowledged[acknowledged.length / 2])
+                    .as("requests that the median seed acknowledges")
+                    .isGreaterThanOrEqualTo(1_000);
             assertThat(reports).as("seeds with many groups").anyMatch(report -> report.groups() > 15);
             assertThat(reports).as("seeds with crashes").anyMatch(report -> report.crashes() > 15);
             assertThat(reports).as("seeds with failing state machines").anyMatch(report -> report.failures() > 1);

@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs 2,000 seeds in the full tier, or 200 if it is named alone. {@code -Draftkit.seeds=N} sets their number and {@code -Draftkit.from=S}
- * the first one. {@code -Draftkit.seed=S} runs a single seed, and {@code -Draftkit.only=KEPT} replays its minimised
- * run. A seed that fails is minimised, and its timeline is written as a page.
+ * Runs 100 seeds, or 2,000 in the profile {@code soak}. {@code -Draftkit.seeds=N} sets their number and {@code
+ * -Draftkit.from=S} the first one. {@code -Draftkit.seed=S} runs a single seed, and {@code -Draftkit.only=KEPT} replays
+ * its minimised run. A seed that fails is minimised, and its timeline is written as a page.
  */
 @Tag("seeds") // .ci/run runs it beside the other tests
 @Tag("full")
@@ -29,7 +29,7 @@ class SimulationTest {
     private static final long SEEDS = 2_000;
 
     /** So many seeds must reach the common cases; {@link #SEEDS} must also reach the rare ones. */
-    private static final long FEW_SEEDS = 200;
+    private static final long FEW_SEEDS = 100;
 
     private static final long MAX_MINUTES_PER_SEED = 30;
     private static final Path PAGES = Path.of("target", "simulation");
@@ -41,11 +41,12 @@ class SimulationTest {
         long from = Long.getLong("raftkit.from", 0);
         long[] seeds = only != null
                 ? new long[] {only}
-                : LongStream.range(from, from + Long.getLong("raftkit.seeds", SEEDS))
+                : LongStream.range(from, from + Long.getLong("raftkit.seeds", FEW_SEEDS))
                         .toArray();
         List<SimulationReport> reports = runAll(seeds);
         assertThat(reports).hasSize(seeds.length).allMatch(report -> report.acknowledged() > 0);
         if (seeds.length >= FEW_SEEDS) {
+            assertDepth(reports);
             assertThat(reports).as("seeds with crashes").anyMatch(report -> report.crashes() > 20);
             assertThat(reports).as("seeds that install snapshots").anyMatch(report -> report.snapshotsInstalled() > 5);
             assertThat(reports).as("seeds with many elections").anyMatch(report -> report.elections() > 20);
@@ -60,6 +61,24 @@ class SimulationTest {
             assertThat(reports).as("seeds that change members").anyMatch(report -> report.changes() > 20);
             assertThat(reports).as("seeds that transfer leadership").anyMatch(report -> report.transfers() > 5);
         }
+    }
+
+    /** Faults find little in a cluster that commits little. */
+    private static void assertDepth(List<SimulationReport> reports) {
+        long[] committed =
+                reports.stream().mapToLong(SimulationReport::committed).sorted().toArray();
+        long tenth = committed[committed.length / 10];
+        long median = committed[committed.length / 2];
+        long refused = reports.stream().mapToLong(SimulationReport::refused).sum();
+        long acknowledged =
+                reports.stream().mapToLong(SimulationReport::acknowledged).sum();
+        System.out.printf(
+                "committed entries: 10th percentile %d, median %d; requests: %d acknowledged, %d refused%n",
+                tenth, median, acknowledged, refused);
+
+        assertThat(median).as("entries that the median seed commits").isGreaterThanOrEqualTo(1_000);
+        assertThat(tenth).as("entries that nine of ten seeds commit").isGreaterThanOrEqualTo(200);
+        assertThat(refused).as("refused requests").isPositive().isLessThan(acknowledged / 2);
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.raftkit.testkit.simulation.fault.HardwareFaults;
 import io.raftkit.testkit.simulation.fault.MembershipChurn;
 import io.raftkit.testkit.simulation.fault.Nemesis;
 import io.raftkit.testkit.simulation.fault.StateTriggeredFaults;
+import io.raftkit.testkit.simulation.run.Pace;
 import io.raftkit.testkit.simulation.run.RunPlan;
 import io.raftkit.testkit.simulation.run.SessionPlan;
 import java.time.Duration;
@@ -16,7 +17,7 @@ public enum FaultProfile {
     NONE,
     /** The faults of a bad week within a minute: crashes, partitions, pauses, slow disks. */
     GENTLE,
-    /** Swarm testing: the seed disables each kind of fault, or makes it rare or frequent. */
+    /** Swarm testing: the seed disables each kind of fault, or makes it rare or frequent. Calm periods lie in between. */
     SWARM;
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -47,6 +48,7 @@ public enum FaultProfile {
                 plan.durationNanos() + plan.stateTriggered().extraNanos(),
                 StateTriggeredFaults.Plan.NONE,
                 HardwareFaults.Rates.NONE,
-                new SessionPlan(plan.sessions().share(), 0, 0));
+                new SessionPlan(plan.sessions().share(), 0, 0),
+                Pace.NONE);
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.history.Model;
@@ -11,6 +12,7 @@ import io.raftkit.testkit.simulation.host.Deployment;
 import io.raftkit.testkit.simulation.host.HostPlan;
 import io.raftkit.testkit.simulation.host.HostRun;
 import io.raftkit.testkit.simulation.host.HostsUnderTest;
+import io.raftkit.testkit.simulation.host.StateInFile;
 import io.raftkit.testkit.simulation.run.HistoryExpectation;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -25,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * and a group elects a leader in time without any request.
  *
  * <p>The seed decides everything: 3 to 5 hosts, 2 to 20 groups and their members, which groups are busy, and the
- * faults. Hosts crash, pause and are cut off, and their disks hang. Nodes are closed, state machines fail, replicas are
- * replaced and moved, groups are deleted and created again, and hosts are drained.
+ * faults. Hosts crash, pause and are cut off. Their disks hang, fail, fill up, are damaged and are lost. Nodes are
+ * closed, state machines fail, replicas are replaced and moved, groups are deleted and created again, and hosts are
+ * drained.
  *
  * <pre>{@code
  * for (long seed = 0; seed < 100; seed++) {
@@ -35,7 +38,15 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class HostSimulation {
+    /** Whose state machine the groups have. */
+    private enum State {
+        BUILT_IN,
+        ON_HEAP,
+        ON_DISK
+    }
+
     private final long seed;
+    private State state = State.BUILT_IN;
     private SystemUnderTest application = SystemUnderTest.standard();
     private UserHostDisk.@Nullable Store log;
     private @Nullable HistoryExpectation expectation;
@@ -56,6 +67,19 @@ public final class HostSimulation {
     /** Replaces the built-in state machine of all groups by one on the heap; called at each start of each node. */
     public HostSimulation stateMachine(Supplier<StateMachine> machines) {
         application = application.withMachines(directory -> machines.get());
+        state = State.ON_HEAP;
+        return this;
+    }
+
+    /**
+     * Replaces the built-in state machine of all groups by one that keeps its state on disk. The directory of each host
+     * is in a {@link io.raftkit.testkit.files.CrashFileSystem}, which loses power at each crash, and may be full.
+     *
+     * @param machines opens the state in the given directory, which may not exist yet; called at each start of each node
+     */
+    public HostSimulation durableStateMachine(Function<Path, ? extends DurableStateMachine> machines) {
+        application = application.withMachines(machines::apply);
+        state = State.ON_DISK;
         return this;
     }
 
@@ -131,14 +155,32 @@ public final class HostSimulation {
      *     changes of state, and the command that replays the run
      */
     public HostSimulationReport run() {
+        return HostSimulationReport.of(seed, simulate());
+    }
+
+    /** Runs the simulation, and returns the hosts as they are at its end. */
+    Deployment simulate() {
         SplittableRandom random = new SplittableRandom(seed);
+        HostPlan plan = HostPlan.draw(random.split(), hosts, groups).withCommandsOf(commandBytes);
         Deployment deployment = new Deployment(
                 seed,
-                HostPlan.draw(random.split(), hosts, groups).withCommandsOf(commandBytes),
-                new HostsUnderTest(application, log, expectation),
+                state == State.ON_DISK ? plan.with(plan.settings().withLargeSnapshots()) : plan,
+                underTest(plan),
                 replay == null ? Replay.command(seed, "") : replay,
                 random.split());
         new HostRun(deployment, random.split()).run();
-        return HostSimulationReport.of(seed, deployment);
+        return deployment;
+    }
+
+    private HostsUnderTest underTest(HostPlan plan) {
+        if (state == State.BUILT_IN && plan.hasStatesOnDisk()) {
+            Function<Path, StateMachine> onHeap = application.machines();
+            return new HostsUnderTest(
+                    application.withMachines(directory -> new StateInFile(onHeap.apply(directory), directory)),
+                    true,
+                    log,
+                    expectation);
+        }
+        return new HostsUnderTest(application, state == State.ON_DISK, log, expectation);
     }
 }

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The seed decides everything: the size of the cluster, its settings, and which faults occur when. A run has two
  * phases. In the first, the network loses, delays and duplicates messages, links fail, and nodes pause, crash and lose
- * unsynced writes, while clients write and read. In the second, the faults end, except that in a quarter of the seeds a
- * tolerable number of nodes stays broken. Then the cluster must elect a leader, answer every request, and bring all
- * other nodes to the same state.
+ * unsynced writes, while clients write and read; calm periods let the log grow in between. In the second, the faults
+ * end, except that in a quarter of the seeds a tolerable number of nodes stays broken. Then the cluster must elect a
+ * leader, answer every request, and bring all other nodes to the same state.
  *
  * <pre>{@code
  * for (long seed = 0; seed < 200; seed++) {
@@ -164,8 +164,8 @@ public final class Simulation {
      *         .run();
      * }</pre>
      *
-     * <p>The committed log resolves outcomes that are unknown to clients. This method and {@link #recording} replace
-     * each other's setting; the last call counts.
+     * <p>The committed log gives the order of the commands, and resolves outcomes that are unknown to clients. This
+     * method and {@link #recording} replace each other's setting; the last call counts.
      */
     public Simulation linearizable(Model<?> model, Vocabulary vocabulary) {
         expectation = new HistoryExpectation(vocabulary, model, history -> {});
@@ -181,7 +181,10 @@ public final class Simulation {
         return this;
     }
 
-    /** Passes the history of the run to {@code histories} when the run ends, also if it failed. */
+    /**
+     * Passes the history of the run to {@code histories} when the run ends, also if it failed. Such a run has no bursts
+     * of commands, so that a checker can search the history without knowing the log.
+     */
     public Simulation recording(Vocabulary vocabulary, Consumer<History> histories) {
         expectation = new HistoryExpectation(vocabulary, null, histories);
         return this;
@@ -218,7 +221,7 @@ public final class Simulation {
         return plan(plan -> plan.withSessions(share));
     }
 
-    /** Sets the number of clients; by default the seed decides. */
+    /** Sets the number of clients; by default the seed decides. Unless it is 0, one more may send bursts. */
     public Simulation clients(int number) {
         if (number < 0) {
             throw new IllegalArgumentException("the number of clients must not be negative: " + number);
@@ -317,7 +320,8 @@ public final class Simulation {
         RunPlan plan = kept.applyTo(planChange.apply(RunPlan.draw(random.split())));
         SimulatedCluster cluster = new SimulatedCluster(
                 seed, plan.settings(), systemUnderTest, kept.schedule(), replay.apply(kept.toString()), random.split());
-        return new SimulationRun(cluster, plan, random, expected);
+        boolean onlyRecords = expected != null && expected.model() == null;
+        return new SimulationRun(cluster, onlyRecords ? plan.withoutBursts() : plan, random, expected);
     }
 
     /**

@@ -39,6 +39,7 @@ class ClientHistoryTest {
         for (long seed = 0; seed < SEEDS; seed++) {
             List<History> histories = new ArrayList<>();
             SimulationReport report = of(seed, Pairs::new)
+                    .sessions(0) // their weak reads are acknowledged, but are no part of the history
                     .linearizable(Models.keyValues(), new Words(), histories::add)
                     .run();
             List<Operation> operations = histories.get(0).operations();

@@ -13,6 +13,7 @@ import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import io.raftkit.testkit.simulation.fault.GreyFailures;
 import io.raftkit.testkit.simulation.fault.HardwareFaults;
 import io.raftkit.testkit.simulation.fault.Nemesis;
+import io.raftkit.testkit.simulation.run.Pace;
 import io.raftkit.testkit.simulation.run.RunPlan;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
@@ -105,7 +106,8 @@ class SimulatorSpeed {
                         false,
                         drawn.hardware().seed(),
                         0),
-                drawn.sessions());
+                drawn.sessions(),
+                Pace.NONE);
     }
 
     /** Ten minutes of heartbeats. */

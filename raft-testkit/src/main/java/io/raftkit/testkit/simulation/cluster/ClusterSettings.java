@@ -1,9 +1,11 @@
 package io.raftkit.testkit.simulation.cluster;
 
 import io.raftkit.model.RaftConfig;
+import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.testkit.simulation.environment.DiskConditions;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Settings of a simulated cluster.
@@ -56,14 +58,42 @@ public record ClusterSettings(
                 .build());
     }
 
+    /**
+     * Sends snapshots in pieces of 8 KiB at least. Smaller ones suit a state of a few hundred bytes: this network
+     * reorders them, and the receiver requests them again.
+     */
+    public ClusterSettings withLargeSnapshots() {
+        int chunk = Math.max(config.snapshotChunkBytes(), 1 << 13);
+        return with(config.toBuilder()
+                .snapshotChunkBytes(chunk)
+                .snapshotWindowBytes(Math.max(config.snapshotWindowBytes(), chunk))
+                .build());
+    }
+
     /** Replaces the number of initial members. */
     public ClusterSettings ofMembers(int number) {
         return new ClusterSettings(number, spares, config, network, disk, jitterNanos, drift);
     }
 
-    /** Replaces network and disks by healthy ones. */
+    /** Replaces network and disks by healthy ones. As the codec is slow, only the seeds that have drawn it use it. */
     public ClusterSettings withHealthyHardware() {
-        return new ClusterSettings(members, spares, config, HEALTHY_NETWORK, HEALTHY_DISK, jitterNanos, drift);
+        var lossless = new SimulatedNetwork.Conditions(100 * MICRO, MILLI, 0, 0, 0, 0, network.encoded());
+        return new ClusterSettings(members, spares, config, lossless, HEALTHY_DISK, jitterNanos, drift);
+    }
+
+    /** The hardware of a calm period: messages arrive in their order, as over a connection, and disks are fast. */
+    public ClusterSettings withCalmHardware() {
+        var ordered = new SimulatedNetwork.Conditions(100 * MICRO, 0, 0, 0, 0, 0, false);
+        var fast = new DiskConditions(0, 0, 0, disk.lazyCompaction(), disk.snapshotsKept());
+        return new ClusterSettings(members, spares, config, ordered, fast, jitterNanos, drift);
+    }
+
+    /**
+     * The policy that takes snapshots at fixed intervals, also of a state on disk. Empty if the nodes follow their
+     * default schedule.
+     */
+    public Optional<SnapshotPolicy> snapshotPolicy() {
+        return config.snapshotGrowth() > 0 ? Optional.empty() : Optional.of(SnapshotPolicy.of(config));
     }
 
     /** Replaces the number of spare nodes and the error of the clocks. */

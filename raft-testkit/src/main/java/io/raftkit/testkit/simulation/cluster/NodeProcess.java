@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation.cluster;
 
 import io.raftkit.RaftNode;
+import io.raftkit.RaftNodeBuilder;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
@@ -8,7 +9,6 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.NodeListener;
-import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.testkit.simulation.environment.CrashableLogStore;
 import io.raftkit.testkit.simulation.environment.LocalClock;
 import io.raftkit.testkit.simulation.environment.SimulatedSnapshotStore;
@@ -110,15 +110,14 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         LocalClock clock = node.clock();
         loops = new VirtualLoops(
                 cluster.time(), this, clock, random.split(), cluster.settings().jitterNanos());
-        raft = cluster.bootstrap()
-                .builder(node)
-                .config(cluster.settings().config())
+        RaftNodeBuilder builder = cluster.bootstrap().builder(node);
+        cluster.settings().snapshotPolicy().ifPresent(builder::snapshotPolicy);
+        raft = builder.config(cluster.settings().config())
                 .newestFeatures(node.newestFeatures())
                 .applicationVersion(cluster.systemUnderTest().applicationVersion())
                 .stateMachine(node.stateDisk().open(cluster.systemUnderTest(), view, cluster.observers()))
                 .log(cluster.systemUnderTest().logs().apply(log))
                 .snapshots(snapshots)
-                .snapshotPolicy(SnapshotPolicy.of(cluster.settings().config())) // also if the state is on disk
                 .transport(cluster.network().transport(node.id(), this, view, cluster.observers()))
                 .loops(loops)
                 .linger(Math.floorMod(cluster.seed() + 1, SEEDS_PER_LINGER) == 0 ? LINGER : Duration.ZERO)

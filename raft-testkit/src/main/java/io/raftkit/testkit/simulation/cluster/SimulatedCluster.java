@@ -3,6 +3,8 @@ package io.raftkit.testkit.simulation.cluster;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
+import io.raftkit.testkit.simulation.environment.Machine;
+import io.raftkit.testkit.simulation.environment.Machines;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
@@ -30,7 +32,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes, network, disks and clocks of a simulation, and the oracles that check them. */
-public final class SimulatedCluster {
+public final class SimulatedCluster implements Machines {
     private final long seed;
     private final SystemUnderTest systemUnderTest;
     private final FaultSchedule schedule;
@@ -49,6 +51,7 @@ public final class SimulatedCluster {
     private final FaultBudget faultBudget;
     private final ClusterSettings initialSettings;
     private ClusterSettings settings;
+    private boolean isCalm;
 
     /**
      * Creates a cluster in which no node has started.
@@ -93,6 +96,7 @@ public final class SimulatedCluster {
         return seed;
     }
 
+    @Override
     public VirtualTime time() {
         return time;
     }
@@ -147,12 +151,28 @@ public final class SimulatedCluster {
         return systemUnderTest;
     }
 
+    @Override
     public SimulatedNetwork network() {
         return network;
     }
 
     public Collection<SimulatedNode> nodes() {
         return nodes.values();
+    }
+
+    @Override
+    public List<Machine> all() {
+        return List.copyOf(nodes.values());
+    }
+
+    @Override
+    public long timeout() {
+        return settings.electionTimeout();
+    }
+
+    @Override
+    public boolean hasSimulatedLogs() {
+        return systemUnderTest.stores() == null;
     }
 
     public SimulatedNode node(NodeId id) {
@@ -174,12 +194,16 @@ public final class SimulatedCluster {
     }
 
     /**
-     * Injects a fault, unless the replay of a minimised run leaves it out.
+     * Injects a fault, unless the period is calm, or the replay of a minimised run leaves it out.
      *
      * @param what describes the fault; evaluated later or never
      * @param action injects the fault; it must not draw random numbers, so that a run without this fault changes little
      */
+    @Override
     public void inject(FaultKind kind, Supplier<String> what, Runnable action) {
+        if (isCalm && kind != FaultKind.REQUEST && kind != FaultKind.POWER) {
+            return; // only the administrator goes on
+        }
         schedule.admit(kind, time.now(), what).ifPresent(fault -> {
             if (kind.isNoted()) {
                 note(fault.what());
@@ -195,6 +219,7 @@ public final class SimulatedCluster {
     }
 
     /** Crashes a node if it is up. */
+    @Override
     public void crash(NodeId id) {
         if (node(id).isUp()) {
             counters.crashes++;
@@ -210,12 +235,11 @@ public final class SimulatedCluster {
                 () -> node.pause(time.now() + nanos));
     }
 
-    /** Injects a suspension of a machine. */
-    public void suspend(SimulatedNode node, long nanos) {
-        inject(
-                FaultKind.PAUSE,
-                () -> String.format(Locale.ROOT, "%s is suspended for %.3f s", node.id(), nanos / 1e9),
-                () -> node.suspend(time.now() + nanos));
+    @Override
+    public void wipeIfTolerable(NodeId id) {
+        if (faultBudget.canLoseDisk(id)) {
+            wipe(id);
+        }
     }
 
     /** Deletes the disk of a node; a node that is up crashes first. */
@@ -237,8 +261,32 @@ public final class SimulatedCluster {
         observers.linksRestored(id);
     }
 
+    /**
+     * Begins or ends a calm period. Pauses and hanging disks end at their own time. So do crashes if there is a leader,
+     * which lets nodes fall far behind.
+     */
+    public void calm(boolean begins) {
+        isCalm = begins;
+        settings = begins ? initialSettings.withCalmHardware() : initialSettings;
+        network.setConditions(settings.network());
+        note(begins ? "a calm period begins" : "the calm period ends");
+        if (begins) {
+            restoreLinks();
+            network.endSlowLinks();
+        }
+        if (begins && nodes.values().stream().noneMatch(SimulatedNode::isLeading)) {
+            nodes.values().stream().filter(SimulatedNode::hasEverStarted).forEach(SimulatedNode::start);
+        }
+    }
+
+    /** Whether no faults are injected at present. */
+    public boolean isCalm() {
+        return isCalm;
+    }
+
     /** Ends the fault phase: from now on, network and disks are healthy, and no node is paused. */
     public void endFaults() {
+        isCalm = false;
         settings = settings.withHealthyHardware();
         network.setConditions(settings.network());
         observers.faultsEnded();

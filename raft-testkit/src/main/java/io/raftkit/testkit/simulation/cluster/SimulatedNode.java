@@ -14,6 +14,7 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.environment.CrashableLogStore;
 import io.raftkit.testkit.simulation.environment.LocalClock;
+import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.environment.MachineFaults;
 import io.raftkit.testkit.simulation.environment.OfflineLogStore;
 import io.raftkit.testkit.simulation.environment.SimulatedLogStore;
@@ -34,8 +35,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A machine that runs one node, with a disk, a clock, and one {@linkplain NodeProcess process} after another. */
-public final class SimulatedNode {
-    private static final long HOUR_MILLIS = 3_600_000;
+public final class SimulatedNode implements Machine {
 
     private final NodeId id;
     private final SimulatedCluster cluster;
@@ -63,6 +63,7 @@ public final class SimulatedNode {
         this.faults = new MachineFaults(cluster.time());
     }
 
+    @Override
     public NodeId id() {
         return id;
     }
@@ -72,12 +73,12 @@ public final class SimulatedNode {
         return view;
     }
 
-    /** Whether the node is running. */
+    @Override
     public boolean isUp() {
         return process != null;
     }
 
-    /** Whether the node has ever started. */
+    @Override
     public boolean hasEverStarted() {
         return hasStarted;
     }
@@ -126,12 +127,12 @@ public final class SimulatedNode {
         return Optional.ofNullable(process).flatMap(NodeProcess::status);
     }
 
-    /** Whether the node is running and considers itself the leader. */
+    @Override
     public boolean isLeading() {
         return status().map(NodeStatus::isLeader).orElse(false);
     }
 
-    /** Starts the node if it is down. */
+    @Override
     public void start() {
         if (process == null) {
             hasStarted = true;
@@ -158,7 +159,7 @@ public final class SimulatedNode {
         faults.brokeDown();
     }
 
-    /** The injected faults of the machine. */
+    @Override
     public MachineFaults faults() {
         return faults;
     }
@@ -209,24 +210,12 @@ public final class SimulatedNode {
                 : new UserLogStore(userDisk, stores.apply(userDisk.directory()), context);
     }
 
-    /**
-     * Creates the clocks of the next process. Each has another error of the wall clock, to which the jumps of the
-     * machine are added.
-     */
+    /** Creates the clocks of the next process. */
     LocalClock clock() {
-        long base = random.nextLong() >> 8;
-        long skew = random.nextLong(-HOUR_MILLIS, HOUR_MILLIS);
-        long suspended = faults.suspendedNanos();
-        return new LocalClock(
-                cluster.time(),
-                cluster.time().now(),
-                base,
-                rate,
-                () -> faults.suspendedNanos() - suspended,
-                () -> skew + faults.wallClockOffsetMillis());
+        return faults.newClock(rate, random);
     }
 
-    /** Pauses the next thread that reads the two clocks between its readings, if the node runs. */
+    @Override
     public void pauseBetweenClocks(long nanos) {
         if (process != null) {
             process.pauseBetweenClocks(nanos);
@@ -272,7 +261,7 @@ public final class SimulatedNode {
         cluster.observers().paused(id, pausedUntil);
     }
 
-    /** Suspends the machine until {@code time}: like a pause, but its monotonic clock stands still as well. */
+    @Override
     public void suspend(long time) {
         faults.suspend(time);
         pause(time);

@@ -12,4 +12,7 @@ public interface CrashableSharedLog extends SharedLog {
 
     /** Simulates a crash: unsynced writes may be lost, and the store no longer reports anything. */
     void crash();
+
+    /** Whether a write or a sync has failed, so that the host must restart. */
+    boolean hasFailed();
 }

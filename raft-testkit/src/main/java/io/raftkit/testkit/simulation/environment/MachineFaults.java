@@ -1,8 +1,10 @@
 package io.raftkit.testkit.simulation.environment;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * The injected faults of one machine: its disk may hang, be full, fail or contain corrupt data, its wall clock may
@@ -29,6 +31,9 @@ public final class MachineFaults {
         /** The latest snapshot is so corrupt that the snapshot store does not list it. */
         SNAPSHOT_UNREADABLE
     }
+
+    private static final long HOUR_MILLIS = 3_600_000;
+    private static final long NO_SYNC = Long.MAX_VALUE / 2;
 
     private final VirtualTime time;
     private long hungUntil;
@@ -80,6 +85,18 @@ public final class MachineFaults {
     /** Moves the wall clock. */
     public void stepClock(long millis) {
         wallClockOffsetMillis += millis;
+    }
+
+    /**
+     * Creates the clocks of the next process. Each has another error of the wall clock, to which the jumps of the
+     * machine are added.
+     */
+    public LocalClock newClock(double rate, RandomGenerator source) {
+        long base = source.nextLong() >> 8;
+        long skew = source.nextLong(-HOUR_MILLIS, HOUR_MILLIS);
+        long suspended = suspendedNanos();
+        return new LocalClock(
+                time, time.now(), base, rate, () -> suspendedNanos() - suspended, () -> skew + wallClockOffsetMillis);
     }
 
     /** The sum of all jumps of the wall clock. */
@@ -146,25 +163,36 @@ public final class MachineFaults {
     }
 
     /** Whether the disk is full. */
-    boolean isFull() {
+    public boolean isFull() {
         return time.now() < fullUntil;
     }
 
-    /** Whether the next sync fails. */
-    boolean isSyncFailing() {
-        return syncFails;
+    /** Runs a task of a store while its file system shows the current faults: no space, or a sync that fails. */
+    void runOn(CrashFileSystem files, Runnable task) {
+        boolean isFull = isFull();
+        files.limit(isFull ? files.used() : Long.MAX_VALUE);
+        files.failSyncAfter(syncFails ? 0 : NO_SYNC);
+        long failedBefore = files.failedSyncs();
+        try {
+            task.run();
+        } finally {
+            boolean hasFailed = files.failedSyncs() > failedBefore && consumeSyncFailure();
+            userStoreAffected |= isFull || hasFailed;
+            files.limit(Long.MAX_VALUE);
+            files.failSyncAfter(NO_SYNC);
+        }
     }
 
     /**
      * A log store under test met a failing or full disk. It may report this with an exception of its own, which {@link
      * #explains} accepts from now on.
      */
-    void userStoreAffected() {
+    public void userStoreAffected() {
         userStoreAffected = true;
     }
 
     /** The log store under test was opened again. */
-    void userStoreOpened() {
+    public void userStoreOpened() {
         userStoreAffected = false;
     }
 
@@ -176,6 +204,11 @@ public final class MachineFaults {
         boolean fails = syncFails;
         syncFails = false;
         return fails;
+    }
+
+    /** Whether an attempt to write a snapshot may fail now. */
+    public boolean mayFailSnapshots() {
+        return snapshotFailureRate > 0 || isFull();
     }
 
     /** Decides whether this attempt to read or write a snapshot fails. */

@@ -1,7 +1,9 @@
 package io.raftkit.testkit.simulation.environment;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SharedLog;
@@ -22,9 +24,11 @@ public final class SimulatedHostDisk implements HostDisk {
     private final Map<GroupId, Incarnation> replicas = new TreeMap<>();
     private final RandomGenerator random;
     private final Incarnation incarnation;
+    private final MachineFaults faults;
 
     /** Creates an empty disk. */
-    public SimulatedHostDisk(RandomGenerator random) {
+    public SimulatedHostDisk(MachineFaults faults, RandomGenerator random) {
+        this.faults = faults;
         this.random = random;
         this.incarnation = newIncarnation();
     }
@@ -48,6 +52,8 @@ public final class SimulatedHostDisk implements HostDisk {
         private final Function<GroupId, StoreContext> contexts;
         private final Map<GroupId, SimulatedLogStore> opened = new TreeMap<>();
         private @Nullable EventLoop disk;
+        private DiskListener listener = DiskListener.NONE;
+        private @Nullable StorageException failure;
         private boolean isPowerFailing;
 
         Log(Function<GroupId, StoreContext> contexts) {
@@ -56,6 +62,10 @@ public final class SimulatedHostDisk implements HostDisk {
 
         @Override
         public Incarnation recover(Context context) {
+            if (faults.corruption() == MachineFaults.Corruption.LOG) {
+                throw MachineFaults.storageFailure("a record in the middle of the log is corrupt");
+            }
+            listener = context.listener();
             disk = context.disk();
             return incarnation;
         }
@@ -68,6 +78,9 @@ public final class SimulatedHostDisk implements HostDisk {
         @Override
         public Incarnation create(GroupId group) {
             require(!replicas.containsKey(group), group, "already has a replica");
+            if (faults.isFull()) {
+                throw MachineFaults.storageFailure("no space left on device");
+            }
             Incarnation created = newIncarnation();
             change(() -> replicas.put(group, created));
             return created;
@@ -75,9 +88,10 @@ public final class SimulatedHostDisk implements HostDisk {
 
         @Override
         public LogStore open(GroupId group) {
+            requireWorking();
             requireClosedReplica(group);
             SimulatedLogStore store = new SimulatedLogStore(contexts.apply(group));
-            store.writeOn(Objects.requireNonNull(disk, "open() was called before recover()"));
+            store.share(Objects.requireNonNull(disk, "open() was called before recover()"), this::fail);
             opened.put(group, store);
             return store;
         }
@@ -89,12 +103,35 @@ public final class SimulatedHostDisk implements HostDisk {
         }
 
         private void change(Runnable change) {
-            if (!isPowerFailing || random.nextBoolean()) {
+            requireWorking();
+            boolean fails = isPowerFailing || faults.consumeSyncFailure();
+            if (!fails || random.nextBoolean()) {
                 change.run();
             }
-            if (isPowerFailing) {
-                throw MachineFaults.storageFailure("the power has failed");
+            if (fails) {
+                fail(MachineFaults.storageFailure(isPowerFailing ? "the power has failed" : "the sync failed"));
             }
+            requireWorking();
+        }
+
+        private void requireWorking() {
+            if (failure != null) {
+                throw new StorageException("the shared log has failed", failure);
+            }
+        }
+
+        /** The replicas share their syncs, so all fail together. */
+        private void fail(StorageException cause) {
+            if (failure == null) {
+                failure = cause;
+                opened.values().forEach(store -> store.fail(cause));
+                listener.failed(cause);
+            }
+        }
+
+        @Override
+        public boolean hasFailed() {
+            return failure != null;
         }
 
         private void requireClosedReplica(GroupId group) {

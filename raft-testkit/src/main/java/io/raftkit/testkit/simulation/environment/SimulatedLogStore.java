@@ -4,6 +4,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.testkit.simulation.observation.DiskContents;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,8 @@ public final class SimulatedLogStore implements CrashableLogStore {
         }
     }
 
+    private static final long FULL_RETRY_NANOS = 50_000_000;
+
     private final DiskContents disk;
     private final NodeView view;
     private final Supplier<DiskConditions> conditions;
@@ -57,6 +61,12 @@ public final class SimulatedLogStore implements CrashableLogStore {
     private final PrefixHashes hashes;
     private final Deque<Change> pending = new ArrayDeque<>();
     private @Nullable EventLoop loop;
+    private DiskListener listener = DiskListener.NONE;
+
+    /** Fails the other replicas of a shared log; null for the log of a lone node. */
+    private @Nullable Consumer<StorageException> sharedFailure;
+
+    private boolean waitsForSpace;
     private long lastDurableAt = Long.MIN_VALUE;
     private boolean detached;
     private @Nullable StorageException failure;
@@ -72,9 +82,13 @@ public final class SimulatedLogStore implements CrashableLogStore {
         this.hashes = context.hashes();
     }
 
-    /** Lets a replica of a shared log write on the disk loop of that log, not on that of its node. */
-    void writeOn(EventLoop shared) {
+    /**
+     * Makes this a replica of a shared log. It writes on the disk loop of that log, and on a full disk its writes wait
+     * instead of failing.
+     */
+    void share(EventLoop shared, Consumer<StorageException> onFailure) {
         loop = shared;
+        sharedFailure = onFailure;
     }
 
     /** Whether the store has crashed or is closed. */
@@ -88,6 +102,11 @@ public final class SimulatedLogStore implements CrashableLogStore {
             throw MachineFaults.storageFailure("a record in the middle of the log is corrupt");
         }
         loop = loop == null ? context.disk() : loop;
+        listener = context.listener();
+        long usable = Draw.one(random, 0L, 1L << 20, 1L << 40, 1L << 40);
+        if (usable > 0) { // the default schedule of snapshots depends on the free space, and on whether it is known
+            listener.usable(usable);
+        }
         return view.log().recovered(disk.incarnation());
     }
 
@@ -129,7 +148,7 @@ public final class SimulatedLogStore implements CrashableLogStore {
 
     private CompletableFuture<Void> enqueue(Change change) {
         boolean needsSpace = change.write != null || change.reset != null;
-        if (!detached && needsSpace && faults.isFull()) {
+        if (!detached && needsSpace && faults.isFull() && sharedFailure == null) {
             fail("no space left on device");
         }
         if (failure != null) {
@@ -155,15 +174,27 @@ public final class SimulatedLogStore implements CrashableLogStore {
         }
         if (wait > 0) {
             Objects.requireNonNull(loop).schedule(wait, this::completeNext);
+        } else if (sharedFailure != null && faults.isFull() && !pending.isEmpty()) {
+            waitsForSpace = true;
+            listener.full();
+            Objects.requireNonNull(loop).schedule(FULL_RETRY_NANOS, this::completeNext);
         } else {
             completeFirst();
         }
     }
 
-    /** Fails all pending and later writes. Pending ones remain in the queue, so that a crash can keep some of them. */
     private void fail(String what) {
+        StorageException cause = MachineFaults.storageFailure(what);
+        if (sharedFailure == null) {
+            fail(cause);
+        } else {
+            sharedFailure.accept(cause);
+        }
+    }
+
+    /** Fails all pending and later writes. Pending ones remain in the queue, so that a crash can keep some of them. */
+    void fail(StorageException cause) {
         if (failure == null) {
-            StorageException cause = MachineFaults.storageFailure(what);
             failure = cause;
             List.copyOf(pending).forEach(change -> change.durable.completeExceptionally(cause));
         }
@@ -184,6 +215,10 @@ public final class SimulatedLogStore implements CrashableLogStore {
             change.apply(disk.log());
             observer.persisted(view);
             change.durable.complete(null);
+            if (waitsForSpace) {
+                waitsForSpace = false;
+                listener.hasRoom();
+            }
         }
     }
 

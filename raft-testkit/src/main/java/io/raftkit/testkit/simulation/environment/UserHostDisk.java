@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -76,6 +77,7 @@ public final class UserHostDisk implements HostDisk {
         /** The last opening of each replica. */
         private final Map<GroupId, CheckedLogStore> opened = new TreeMap<>();
 
+        private final long failedSyncsBefore = files.failedSyncs();
         private @Nullable SlowDiskLoop disk;
 
         Log(SharedLog log, Function<GroupId, StoreContext> contexts) {
@@ -86,10 +88,25 @@ public final class UserHostDisk implements HostDisk {
         @Override
         public Incarnation recover(Context context) {
             SlowDiskLoop loop = new SlowDiskLoop(
-                    context.disk(), () -> conditions.get().latency(random), faults::remainingHang, Runnable::run);
+                    context.disk(),
+                    () -> conditions.get().latency(random),
+                    faults::remainingHang,
+                    task -> faults.runOn(files, task));
             disk = loop;
-            return log.recover(
-                    new Context(context.deployment(), context.self(), loop, context.listener(), context.random()));
+            return withFaults(() -> log.recover(
+                    new Context(context.deployment(), context.self(), loop, context.listener(), context.random())));
+        }
+
+        private Incarnation withFaults(Supplier<Incarnation> call) {
+            AtomicReference<Incarnation> result = new AtomicReference<>();
+            faults.runOn(files, () -> result.set(call.get()));
+            return Objects.requireNonNull(result.get());
+        }
+
+        @Override
+        public boolean hasFailed() {
+            return files.failedSyncs() > failedSyncsBefore
+                    || opened.values().stream().anyMatch(CheckedLogStore::hasFailed);
         }
 
         @Override
@@ -99,7 +116,7 @@ public final class UserHostDisk implements HostDisk {
 
         @Override
         public Incarnation create(GroupId group) {
-            return log.create(group);
+            return withFaults(() -> log.create(group));
         }
 
         @Override
@@ -115,7 +132,7 @@ public final class UserHostDisk implements HostDisk {
 
         @Override
         public void remove(GroupId group) {
-            log.remove(group);
+            faults.runOn(files, () -> log.remove(group));
             opened.remove(group);
         }
 

@@ -44,11 +44,11 @@ public final class UserLogStore implements CrashableLogStore {
                 loops.disk(),
                 () -> context.conditions().get().latency(random),
                 faults::remainingHang,
-                task -> userDisk.runWithFaults(faults, task));
+                task -> faults.runOn(userDisk.files(), task));
         disk = loop;
         AtomicReference<RecoveredLog> recovered = new AtomicReference<>();
-        userDisk.runWithFaults(
-                faults,
+        faults.runOn(
+                userDisk.files(),
                 () -> recovered.set(store.recover(new Context(
                         loops.group(),
                         loops.self(),
@@ -119,7 +119,7 @@ public final class UserLogStore implements CrashableLogStore {
         }
         boolean hasFailed = false;
         try {
-            userDisk.runWithFaults(faults, store::close);
+            faults.runOn(userDisk.files(), store::close);
         } catch (StorageException failure) {
             if (!faults.explains(failure)) {
                 throw failure;

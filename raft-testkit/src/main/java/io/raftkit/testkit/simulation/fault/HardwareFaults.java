@@ -1,13 +1,10 @@
 package io.raftkit.testkit.simulation.fault;
 
-import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.NodeStatus;
-import io.raftkit.testkit.simulation.cluster.FaultBudget;
-import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
-import io.raftkit.testkit.simulation.cluster.SimulatedNode;
 import io.raftkit.testkit.simulation.environment.Draw;
+import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.environment.MachineFaults;
+import io.raftkit.testkit.simulation.environment.Machines;
 import io.raftkit.testkit.simulation.environment.ThrottledLink;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.FaultKind;
@@ -15,6 +12,7 @@ import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
@@ -23,7 +21,7 @@ import java.util.SplittableRandom;
  * connections.
  *
  * <p>A node must stop when its disk fails, without sending anything wrong before. It restarts after a while. A corrupt
- * disk is then replaced by an empty one, if the {@linkplain FaultBudget fault budget} allows it.
+ * disk is then replaced by an empty one, if the other machines can do without its data.
  */
 public final class HardwareFaults implements Observer {
     /**
@@ -82,7 +80,7 @@ public final class HardwareFaults implements Observer {
     private static final long SECOND = 1_000_000_000;
     private static final long HOUR_MILLIS = 3_600_000;
 
-    private final SimulatedCluster cluster;
+    private final Machines machines;
     private final Rates rates;
     private final long downNanos;
     private final SplittableRandom random;
@@ -103,8 +101,8 @@ public final class HardwareFaults implements Observer {
      *
      * @param downNanos mean time that a node with a failed disk stays down
      */
-    public HardwareFaults(SimulatedCluster cluster, Rates rates, long downNanos) {
-        this.cluster = cluster;
+    public HardwareFaults(Machines machines, Rates rates, long downNanos) {
+        this.machines = machines;
         this.rates = rates;
         this.downNanos = downNanos;
         this.random = new SplittableRandom(rates.seed());
@@ -120,14 +118,14 @@ public final class HardwareFaults implements Observer {
         if (rates.clockNanos() > 0) {
             pauseRepeatedly();
         }
-        for (SimulatedNode node : cluster.nodes()) {
-            node.faults().onBreakdown(() -> repairAndRestart(node));
+        for (Machine machine : machines.all()) {
+            machine.faults().onBreakdown(() -> repairAndRestart(machine));
             if (rates.snapshots() > 0) {
-                node.faults().failSnapshots(rates.snapshots(), random.split());
+                machine.faults().failSnapshots(rates.snapshots(), random.split());
             }
         }
         if (rates.leaseMillis() > 0) {
-            later(5 * timeout(), this::grantLease);
+
             suspendRepeatedly();
         }
     }
@@ -138,7 +136,7 @@ public final class HardwareFaults implements Observer {
     }
 
     private void later(long delayNanos, Runnable task) {
-        cluster.time().schedule(delayNanos, VirtualTime.Owner.SIMULATION, () -> {
+        machines.time().schedule(delayNanos, VirtualTime.Owner.SIMULATION, () -> {
             if (!stopped) {
                 task.run();
             }
@@ -157,44 +155,48 @@ public final class HardwareFaults implements Observer {
     private void suspendRepeatedly() {
         if (rates.suspensionNanos() > 0) {
             later(Draw.exponential(suspensions, rates.suspensionNanos()), () -> {
-                cluster.suspend(anyNode(suspensions), Draw.exponential(suspensions, 3 * timeout()));
+                Machine machine = anyMachine(suspensions);
+                long nanos = Draw.exponential(suspensions, 3 * timeout());
+                machines.inject(
+                        FaultKind.PAUSE,
+                        () -> String.format(Locale.ROOT, "%s is suspended for %.3f s", machine.id(), nanos / 1e9),
+                        () -> machine.suspend(machines.time().now() + nanos));
                 suspendRepeatedly();
             });
         }
     }
 
     private long timeout() {
-        return cluster.settings().electionTimeout();
+        return machines.timeout();
     }
 
-    private SimulatedNode anyNode() {
-        return anyNode(random);
+    private Machine anyMachine() {
+        return anyMachine(random);
     }
 
     /** Prefers leaders: draws one of them in half of all cases. */
-    private SimulatedNode anyNode(SplittableRandom source) {
-        List<SimulatedNode> nodes = new ArrayList<>(cluster.nodes());
-        SimulatedNode any = nodes.get(source.nextInt(nodes.size()));
-        List<SimulatedNode> leading =
-                nodes.stream().filter(SimulatedNode::isLeading).toList();
+    private Machine anyMachine(SplittableRandom source) {
+        List<Machine> all = machines.all();
+        Machine any = all.get(source.nextInt(all.size()));
+        List<Machine> leading = all.stream().filter(Machine::isLeading).toList();
         return leading.isEmpty() || source.nextBoolean() ? any : leading.get(source.nextInt(leading.size()));
     }
 
     private void failSync() {
-        SimulatedNode node = anyNode();
-        cluster.inject(
+        Machine machine = anyMachine();
+        machines.inject(
                 FaultKind.DISK,
-                () -> "the next sync of " + node.id() + " fails",
-                () -> node.faults().failNextSync());
+                () -> "the next sync of " + machine.id() + " fails",
+                () -> machine.faults().failNextSync());
     }
 
     private void fill() {
-        SimulatedNode node = anyNode();
-        long until = cluster.time().now() + Draw.exponential(random, 3 * timeout());
-        cluster.inject(
+        Machine machine = anyMachine();
+        long until = machines.time().now() + Draw.exponential(random, 3 * timeout());
+        machines.inject(
                 FaultKind.DISK,
-                () -> "the disk of " + node.id() + " is full",
-                () -> node.faults().fill(until));
+                () -> "the disk of " + machine.id() + " is full",
+                () -> machine.faults().fill(until));
     }
 
     /**
@@ -202,92 +204,82 @@ public final class HardwareFaults implements Observer {
      * restarts; a corrupt snapshot is noticed when it is read.
      */
     private void corrupt() {
-        SimulatedNode node = anyNode();
+        Machine machine = anyMachine();
         MachineFaults.Corruption corruption = Draw.one(
                 random,
                 MachineFaults.Corruption.LOG,
                 MachineFaults.Corruption.SNAPSHOT,
                 MachineFaults.Corruption.SNAPSHOT_UNREADABLE);
         boolean restarts = corruption == MachineFaults.Corruption.LOG || random.nextBoolean();
-        boolean isSupported = corruption != MachineFaults.Corruption.LOG
-                || cluster.systemUnderTest().stores() == null;
-        if (isSupported && node.hasEverStarted() && node.faults().corruption() == MachineFaults.Corruption.NONE) {
-            cluster.inject(
-                    FaultKind.DISK, () -> "data on the disk of " + node.id() + " is corrupted: " + corruption, () -> {
-                        node.faults().corrupt(corruption);
+        boolean isSupported = corruption != MachineFaults.Corruption.LOG || machines.hasSimulatedLogs();
+        if (isSupported && machine.hasEverStarted() && machine.faults().corruption() == MachineFaults.Corruption.NONE) {
+            machines.inject(
+                    FaultKind.DISK,
+                    () -> "data on the disk of " + machine.id() + " is corrupted: " + corruption,
+                    () -> {
+                        machine.faults().corrupt(corruption);
                         if (restarts) {
-                            cluster.crash(node.id());
-                            node.start();
+                            machines.crash(machine.id());
+                            machine.start();
                         }
                     });
         }
     }
 
     private void stepClock() {
-        SimulatedNode node = anyNode();
+        Machine machine = anyMachine();
         long millis = random.nextLong(-HOUR_MILLIS, HOUR_MILLIS);
-        cluster.inject(
+        machines.inject(
                 FaultKind.CLOCK,
-                () -> "the wall clock of " + node.id() + " jumps by " + millis + " ms",
-                () -> node.faults().stepClock(millis));
+                () -> "the wall clock of " + machine.id() + " jumps by " + millis + " ms",
+                () -> machine.faults().stepClock(millis));
     }
 
     /** Pauses a thread between its readings of the two clocks, for up to a tenth of an election timeout. */
     private void pauseRepeatedly() {
         later(Draw.exponential(readings, rates.clockNanos()), () -> {
-            SimulatedNode node = anyNode(readings);
+            Machine machine = anyMachine(readings);
             long nanos = readings.nextLong(timeout() / 10);
-            cluster.inject(
+            machines.inject(
                     FaultKind.CLOCK,
-                    () -> node.id() + " will pause for " + nanos / MILLI + " ms between its readings of the two clocks",
-                    () -> node.pauseBetweenClocks(nanos));
+                    () -> machine.id() + " will pause for " + nanos / MILLI
+                            + " ms between its readings of the two clocks",
+                    () -> machine.pauseBetweenClocks(nanos));
             pauseRepeatedly();
         });
     }
 
     /** Limits the bandwidth from one node to one peer or to all peers. */
     private void slowDown() {
-        NodeId from = anyNode().id();
+        NodeId from = anyMachine().id();
         long rate = Draw.one(random, 5_000L, 50_000L, 500_000L);
-        long until = cluster.time().now() + Draw.exponential(random, 10 * timeout());
+        long until = machines.time().now() + Draw.exponential(random, 10 * timeout());
         long queue = Draw.one(queues, 2 * SECOND, timeout(), timeout() / 5);
         List<NodeId> slow = new ArrayList<>();
-        cluster.nodes().stream()
-                .map(SimulatedNode::id)
-                .filter(to -> !to.equals(from))
-                .forEach(slow::add);
+        machines.all().stream().map(Machine::id).filter(to -> !to.equals(from)).forEach(slow::add);
         List<NodeId> to = slow.size() > 1 && random.nextBoolean() ? slow : slow.subList(0, Math.min(1, slow.size()));
-        cluster.inject(
+        machines.inject(
                 FaultKind.LINE,
                 () -> "the link from " + from + " to " + to + " is limited to " + rate + " bytes/s",
                 () -> to.forEach(
-                        each -> cluster.network().slowDown(from, each, new ThrottledLink(rate, queue, until))));
+                        each -> machines.network().slowDown(from, each, new ThrottledLink(rate, queue, until))));
     }
 
-    private void grantLease() {
-        for (SimulatedNode node : cluster.nodes()) {
-            node.status().filter(NodeStatus::isLeader).ifPresent(status -> grantLease(node, status));
-        }
-    }
-
-    private void grantLease(SimulatedNode node, NodeStatus status) {
-        Configuration target = status.configuration().withLeaseMillis(rates.leaseMillis());
-        if (!target.equals(status.configuration()) && cluster.faultBudget().hasIntactMajority(target)) {
-            cluster.adminRequests().change(node, target, status.configurationIndex());
-        }
-    }
-
-    /** Connections of peers to a node that ended may stay half-open: messages on them are lost. */
     @Override
-    public void ended(NodeView node) {
-        for (SimulatedNode peer : cluster.nodes()) {
+    public void ended(NodeView view) {
+        ended(view.id());
+    }
+
+    /** Connections of peers to a process that ended may stay half-open: messages on them are lost. */
+    public void ended(NodeId id) {
+        for (Machine peer : machines.all()) {
             if (!stopped && peer.isUp() && Draw.chance(random, rates.halfOpen())) {
-                long until = cluster.time().now() + Draw.exponential(random, timeout());
-                cluster.inject(
+                long until = machines.time().now() + Draw.exponential(random, timeout());
+                machines.inject(
                         FaultKind.LINE,
-                        () -> "the connection from " + peer.id() + " to " + node.id()
+                        () -> "the connection from " + peer.id() + " to " + id
                                 + " is half-open: messages on it are lost",
-                        () -> cluster.network().halfOpen(peer.id(), node.id(), until));
+                        () -> machines.network().halfOpen(peer.id(), id, until));
             }
         }
     }
@@ -296,21 +288,19 @@ public final class HardwareFaults implements Observer {
      * Repairs and restarts a node whose disk failed. A corrupt disk is replaced by an empty one, unless that exceeds
      * the fault budget; then the simulation repairs the data, like an operator with a backup.
      */
-    private void repairAndRestart(SimulatedNode node) {
+    private void repairAndRestart(Machine machine) {
         if (stopped) {
-            node.faults().heal();
-            cluster.time().schedule(0, VirtualTime.Owner.SIMULATION, node::start);
+            machine.faults().heal();
+            machines.time().schedule(0, VirtualTime.Owner.SIMULATION, machine::start);
             return;
         }
-        if (node.faults().corruption() != MachineFaults.Corruption.NONE) {
-            node.faults().corrupt(MachineFaults.Corruption.NONE);
-            if (cluster.faultBudget().canLoseDisk(node.id())) {
-                cluster.wipe(node.id());
-            }
+        if (machine.faults().corruption() != MachineFaults.Corruption.NONE) {
+            machine.faults().corrupt(MachineFaults.Corruption.NONE);
+            machines.wipeIfTolerable(machine.id());
         }
-        cluster.time().schedule(Draw.exponential(random, downNanos), VirtualTime.Owner.SIMULATION, () -> {
+        machines.time().schedule(Draw.exponential(random, downNanos), VirtualTime.Owner.SIMULATION, () -> {
             if (!stopped) {
-                node.start();
+                machine.start();
             }
         });
     }

@@ -107,7 +107,10 @@ public final class Nemesis implements Observer {
         if (stopped) {
             return;
         }
-        if (wipeDue && !node.isUp() && cluster.faultBudget().canLoseDisk(node.id())) {
+        if (wipeDue
+                && !cluster.isCalm()
+                && !node.isUp()
+                && cluster.faultBudget().canLoseDisk(node.id())) {
             wipeDue = false;
             cluster.inject(FaultKind.WIPE, () -> node.id() + " loses its disk", () -> cluster.wipe(node.id()));
         }

@@ -51,7 +51,7 @@ public final class StateTriggeredFaults implements Observer {
         /** Draws triggers and faults; durations are in units of the election timeout. */
         public static Plan draw(SplittableRandom random, long timeout) {
             if (random.nextInt(4) == 0) {
-                return NONE;
+                return random.nextInt(6) == 0 ? NONE : failovers(timeout);
             }
             double density = Draw.one(random, 0.2, 0.5);
             Map<CriticalEvent, Trigger> triggers = new EnumMap<>(CriticalEvent.class);
@@ -66,11 +66,21 @@ public final class StateTriggeredFaults implements Observer {
                     List.copyOf(drawActions(random)),
                     Draw.one(random, 0.0, 0.03, 0.1, 0.3),
                     Draw.one(random, timeout, 3 * timeout, 10 * timeout),
-                    random.nextLong(100 * timeout));
+                    random.nextLong(40 * timeout));
+        }
+
+        /** Leaders vanish while they send entries, and candidates restart before their requests arrive. */
+        private static Plan failovers(long timeout) {
+            Map<CriticalEvent, Trigger> triggers = new EnumMap<>(CriticalEvent.class);
+            triggers.put(CriticalEvent.SENT_BEFORE_DURABLE, new Trigger(0.4, EnumSet.of(Action.UNPLUG)));
+            triggers.put(CriticalEvent.CANDIDACY, new Trigger(0.15, EnumSet.of(Action.DELAY, Action.REBOOT)));
+            triggers.put(CriticalEvent.VOTED, new Trigger(0.3, EnumSet.of(Action.REBOOT)));
+            return new Plan(triggers, 0, List.of(), 0, 3 * timeout, 20 * timeout);
         }
 
         private static Set<Action> drawActions(SplittableRandom random) {
-            return EnumSet.of(Draw.one(random, Action.values()), Draw.one(random, Action.values()));
+            Action[] general = EnumSet.range(Action.CRASH, Action.DELAY).toArray(Action[]::new);
+            return EnumSet.of(Draw.one(random, general), Draw.one(random, general));
         }
     }
 
@@ -99,7 +109,11 @@ public final class StateTriggeredFaults implements Observer {
         /** Pauses the node. */
         PAUSE,
         /** Delays the last sent message. */
-        DELAY
+        DELAY,
+        /** Crashes the node, and starts it again at once. */
+        REBOOT,
+        /** Isolates the node, but messages in flight arrive. Then its peers see their connections close. */
+        UNPLUG
     }
 
     private static final int FREQUENT_EVENT_DIVISOR = 10;
@@ -198,12 +212,38 @@ public final class StateTriggeredFaults implements Observer {
             case CRASH -> nemesis.crashAndRestart(id);
             case CRASH_LEADER ->
                 cluster.node(id).status().map(NodeStatus::leader).ifPresent(nemesis::crashAndRestart);
+            case REBOOT -> reboot(id);
+            case UNPLUG -> unplug(id);
             case PAUSE -> pause(id);
             case DELAY -> delay(Math.min(faultDuration(), MAX_DELAY_TIMEOUTS * timeout()));
             case ISOLATE -> isolate(List.of(id), true, true);
             case ISOLATE_MINORITY -> isolate(minorityWith(id), true, true);
             case DROP_OUTGOING -> isolate(List.of(id), true, false);
             case DROP_INCOMING -> isolate(List.of(id), false, true);
+        }
+    }
+
+    private void reboot(NodeId id) {
+        cluster.inject(FaultKind.CRASH, () -> id + " crashes", () -> {
+            cluster.crash(id);
+            cluster.time().schedule(0, VirtualTime.Owner.SIMULATION, cluster.node(id)::start);
+        });
+    }
+
+    private void unplug(NodeId id) {
+        long nanos = faultDuration();
+        if (isolated.isEmpty()) {
+            cluster.inject(FaultKind.CUT, () -> id + " is unplugged", () -> {
+                machines().stream()
+                        .map(SimulatedNode::id)
+                        .filter(other -> !other.equals(id))
+                        .forEach(other -> {
+                            cluster.network().cut(id, other);
+                            cluster.network().cut(other, id);
+                            cluster.network().disconnect(other, id, timeout() / 10);
+                        });
+                reconnectLater(id, nanos);
+            });
         }
     }
 

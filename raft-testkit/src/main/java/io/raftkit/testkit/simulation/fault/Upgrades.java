@@ -47,6 +47,10 @@ public final class Upgrades {
     }
 
     private void upgrade(SimulatedNode node, long down, boolean crashes) {
+        if (cluster.isCalm()) {
+            later(cluster.settings().electionTimeout(), () -> upgrade(node, down, crashes));
+            return;
+        }
         cluster.inject(FaultKind.CRASH, () -> node.id() + " is upgraded", () -> {
             cluster.note(node.id() + " is upgraded");
             node.newestFeatures(Levels.NEWEST);

@@ -41,6 +41,7 @@ public final class Deployment {
     private final List<SimulatedGroup> allGroups = new ArrayList<>();
 
     private ClusterSettings settings;
+    private boolean isCalm;
 
     /**
      * Creates hosts that have not started, and no group.
@@ -150,11 +151,26 @@ public final class Deployment {
         time.schedule(delayNanos, VirtualTime.Owner.SIMULATION, task);
     }
 
+    /** Begins or ends a calm period. Faults that have begun end at their own time. */
+    void calm(boolean begins) {
+        isCalm = begins;
+        settings = begins ? plan.settings().withCalmHardware() : plan.settings();
+        network.setConditions(settings.network());
+        network.endSlowLinks();
+        note(begins ? "a calm period begins" : "the calm period ends");
+    }
+
+    /** Whether no faults are injected at present. */
+    boolean isCalm() {
+        return isCalm;
+    }
+
     /** From now on, network and disks are healthy, and no host is paused. */
     void heal() {
-        settings = HostPlan.healthy(settings);
+        settings = settings.withHealthyHardware();
         network.setConditions(settings.network());
         network.restoreLinks();
+        network.endSlowLinks();
         hosts.values().forEach(SimulatedHost::heal);
         time.endPauses();
     }

@@ -6,11 +6,14 @@ import io.raftkit.model.GroupId;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
 import io.raftkit.testkit.simulation.observation.ReadLevel;
+import io.raftkit.testkit.simulation.run.Backoff;
+import io.raftkit.testkit.simulation.run.BurstClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of all groups. Some groups are busy, some get a request now and then, and the others none. */
@@ -21,11 +24,15 @@ final class GroupClients {
     private final Deployment deployment;
     private final SplittableRandom random;
     private final List<Client> clients = new ArrayList<>();
+    private final List<GroupId> busyGroups = new ArrayList<>();
+    private final BurstClient bursts;
     private boolean isStopped;
 
     GroupClients(Deployment deployment, SplittableRandom random) {
         this.deployment = deployment;
         this.random = random;
+        this.bursts = new BurstClient(
+                deployment.time(), deployment.plan().pace(), deployment.timeout(), new BusyLeaders(), random.split());
     }
 
     void start() {
@@ -33,6 +40,7 @@ final class GroupClients {
         int busy = random.nextInt(1, MOST_BUSY_GROUPS + 1);
         for (SimulatedGroup group : deployment.groups()) {
             if (busy-- > 0) {
+                busyGroups.add(group.id());
                 long think = timeout / Draw.one(random, 2, 5, 15);
                 clients.add(new Client(group.id(), think, false));
                 clients.add(new Client(group.id(), think, random.nextInt(3) == 0));
@@ -41,11 +49,13 @@ final class GroupClients {
             }
         }
         clients.forEach(Client::think);
+        bursts.start();
     }
 
     /** The clients send nothing more. */
     void stop() {
         isStopped = true;
+        bursts.stop();
         clients.forEach(Client::closeSession);
     }
 
@@ -64,11 +74,37 @@ final class GroupClients {
         return deployment.underTest().application().commands().apply(random);
     }
 
+    private final class BusyLeaders implements BurstClient.Target {
+        @Override
+        public long committed() {
+            return deployment.allGroups().stream()
+                    .filter(group -> busyGroups.contains(group.id()))
+                    .mapToLong(group -> group.oracles().committedLog().lastIndex())
+                    .sum();
+        }
+
+        @Override
+        public List<BurstClient.Leader> leaders() {
+            return busyGroups.stream()
+                    .flatMap(id -> deployment.group(id).leader().stream())
+                    .filter(node -> node.host().isActive())
+                    .<BurstClient.Leader>map(
+                            node -> (command, whenDone) -> node.propose(command, node.raft()::propose, whenDone))
+                    .toList();
+        }
+
+        @Override
+        public Bytes command(RandomGenerator source) {
+            return deployment.underTest().application().commands().apply(source);
+        }
+    }
+
     /** Sends one request at a time. */
     private final class Client {
         private final GroupId group;
         private final long thinkNanos;
         private final boolean usesSessions;
+        private final Backoff backoff = new Backoff(deployment.timeout());
         private @Nullable ReplicaNode home;
         private @Nullable Session session;
 
@@ -79,7 +115,12 @@ final class GroupClients {
         }
 
         void think() {
-            deployment.later(Draw.exponential(random, thinkNanos), this::send);
+            deployment.later(Draw.exponential(random, thinkNanos + backoff.nanos()), this::send);
+        }
+
+        private void answered(ClientRequest request) {
+            backoff.answered(request);
+            think();
         }
 
         private void send() {
@@ -96,11 +137,11 @@ final class GroupClients {
                 openSession(node);
             }
             if (random.nextInt(3) == 0) {
-                read(node, answered -> think());
+                read(node, this::answered);
             } else if (home != null && session != null) {
-                home.propose(command(), session::propose, answered -> think());
+                home.propose(command(), session::propose, this::answered);
             } else {
-                write(node, answered -> think());
+                write(node, this::answered);
             }
         }
 

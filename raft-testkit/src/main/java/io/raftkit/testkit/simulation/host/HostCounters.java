@@ -7,4 +7,8 @@ public final class HostCounters {
     public long moves;
     public long drains;
     public long wakeUps;
+
+    public long diskFailures;
+    public long fullDisks;
+    public long stateCommits;
 }

@@ -1,16 +1,20 @@
 package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.testkit.simulation.environment.Draw;
+import io.raftkit.testkit.simulation.fault.HardwareFaults;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Injects the faults of the plan at random times: those of whole hosts, and those of single groups. */
 final class HostFaults {
     private final Deployment deployment;
     private final Operator operator;
     private final SplittableRandom random;
+    private @Nullable HardwareFaults hardware;
     private boolean isStopped;
 
     HostFaults(Deployment deployment, Operator operator, SplittableRandom random) {
@@ -21,10 +25,13 @@ final class HostFaults {
 
     void start() {
         deployment.plan().faults().forEach(this::repeat);
+        hardware = new HardwareFaults(
+                new HostMachines(deployment, operator), deployment.plan().hardware(), deployment.timeout());
     }
 
     void stop() {
         isStopped = true;
+        Objects.requireNonNull(hardware).stop();
         for (SimulatedGroup group : deployment.allGroups()) {
             group.replicas().values().forEach(replica -> replica.keepClosedUntil(0));
             group.nodes().forEach(node -> node.failNextCommand(false));
@@ -34,6 +41,7 @@ final class HostFaults {
     /** Runs a call that changes the disk of a host. If hosts crash in this run, the power may fail meanwhile. */
     void call(SimulatedHost host, Runnable call) {
         boolean mayCrash = !isStopped
+                && !deployment.isCalm()
                 && deployment.time().now() > 0
                 && deployment.plan().faults().containsKey(HostPlan.Fault.CRASH);
         if (mayCrash && random.nextInt(5) == 0) {
@@ -47,7 +55,9 @@ final class HostFaults {
     private void repeat(HostPlan.Fault fault, long interval) {
         deployment.later(Draw.exponential(random, interval), () -> {
             if (!isStopped) {
-                inject(fault, any(deployment.hosts()), any(deployment.groups()));
+                if (!deployment.isCalm() || fault.isOperation()) {
+                    inject(fault, any(deployment.hosts()), any(deployment.groups()));
+                }
                 repeat(fault, interval);
             }
         });
@@ -67,6 +77,10 @@ final class HostFaults {
             case MOVE -> move(group);
             case DRAIN -> operator.drain(host);
             case LEASE -> switchLease(group);
+            case WIPE -> {
+                operator.replaceDisk(host);
+                afterwards(host::start);
+            }
         }
     }
 
@@ -78,6 +92,7 @@ final class HostFaults {
             } else {
                 each.crash();
             }
+            Objects.requireNonNull(hardware).ended(each.id());
             afterwards(each::start);
         }
     }
@@ -120,12 +135,8 @@ final class HostFaults {
         }
     }
 
-    /** A host that is down or paused keeps its old replica for a while, unless such replicas are a majority. */
     private void recreate(SimulatedGroup group) {
-        long kept = group.replicas().values().stream()
-                .filter(replica -> !replica.host().isActive())
-                .count();
-        if (operator.isFree(group) && 2 * kept < group.replicas().size()) {
+        if (operator.canRecreate(group, host -> !host.isActive())) {
             operator.recreate(group);
         }
     }

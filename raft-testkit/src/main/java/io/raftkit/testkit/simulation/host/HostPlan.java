@@ -4,7 +4,8 @@ import io.raftkit.model.HostLimits;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.environment.Draw;
-import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
+import io.raftkit.testkit.simulation.fault.HardwareFaults;
+import io.raftkit.testkit.simulation.run.Pace;
 import io.raftkit.testkit.simulation.run.RunPlan;
 import java.util.EnumMap;
 import java.util.Map;
@@ -18,6 +19,9 @@ import java.util.SplittableRandom;
  * @param mostMembers the largest number of members that a new group has
  * @param faultNanos duration of the fault phase
  * @param faults mean time between two faults of each kind that occurs
+ * @param hardware faults of disks, clocks and links
+ * @param pace calm periods, and bursts of commands
+ * @param hasStatesOnDisk whether the built-in state machine keeps its state on disk
  */
 public record HostPlan(
         ClusterSettings settings,
@@ -25,7 +29,10 @@ public record HostPlan(
         int groups,
         int mostMembers,
         long faultNanos,
-        Map<Fault, Long> faults) {
+        Map<Fault, Long> faults,
+        HardwareFaults.Rates hardware,
+        Pace pace,
+        boolean hasStatesOnDisk) {
     /** The kinds of faults, and of operations that disturb groups. */
     enum Fault {
         CRASH,
@@ -39,7 +46,13 @@ public record HostPlan(
         RECREATE,
         MOVE,
         DRAIN,
-        LEASE
+        LEASE,
+        WIPE;
+
+        /** Whether it is the work of an operator, which goes on in calm periods. */
+        boolean isOperation() {
+            return this == REPLACE || this == MOVE || this == DRAIN || this == LEASE;
+        }
     }
 
     /**
@@ -58,7 +71,7 @@ public record HostPlan(
                 .build();
         ClusterSettings settings = lone.ofMembers(machines).with(config);
         if (random.nextBoolean()) { // few groups fall quiet on a bad network
-            settings = healthy(settings);
+            settings = settings.withHealthyHardware();
         }
         long timeout = settings.electionTimeout();
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
@@ -69,18 +82,28 @@ public record HostPlan(
             }
         }
         int mostMembers = machines > 3 && random.nextBoolean() ? machines - 1 : machines;
+        HostLimits limits = limits(random);
+        long faultNanos = random.nextLong(30, 60) * timeout;
         return new HostPlan(
                 settings,
-                limits(random),
+                limits,
                 groups == 0 ? drawnGroups : groups,
                 mostMembers,
-                random.nextLong(25, 55) * timeout,
-                faults);
+                faultNanos,
+                faults,
+                HardwareFaults.Rates.draw(random.split(), timeout),
+                Pace.draw(random, timeout, faultNanos),
+                random.nextInt(3) == 0);
     }
 
     /** Allows commands of this length. */
     public HostPlan withCommandsOf(int bytes) {
-        return new HostPlan(settings.withCommandsOf(bytes), limits, groups, mostMembers, faultNanos, faults);
+        return with(settings.withCommandsOf(bytes));
+    }
+
+    /** Replaces the settings. */
+    public HostPlan with(ClusterSettings other) {
+        return new HostPlan(other, limits, groups, mostMembers, faultNanos, faults, hardware, pace, hasStatesOnDisk);
     }
 
     private static HostLimits limits(SplittableRandom random) {
@@ -91,20 +114,5 @@ public record HostPlan(
                 .maxSnapshots(Draw.one(random, 1, usual.maxSnapshots()))
                 .snapshotBytesPerSecond(Draw.one(random, 100_000L, usual.snapshotBytesPerSecond()))
                 .build();
-    }
-
-    /** Replaces network and disks by healthy ones. As the codec is slow, only the seeds that have drawn it use it. */
-    static ClusterSettings healthy(ClusterSettings drawn) {
-        ClusterSettings good = drawn.withHealthyHardware();
-        SimulatedNetwork.Conditions network = new SimulatedNetwork.Conditions(
-                good.network().minDelayNanos(),
-                good.network().meanDelayNanos(),
-                0,
-                0,
-                0,
-                0,
-                drawn.network().encoded());
-        return new ClusterSettings(
-                good.members(), 0, good.config(), network, good.disk(), good.jitterNanos(), good.drift());
     }
 }

@@ -8,14 +8,16 @@ import io.raftkit.consensus.HostMessage;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
-import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.testkit.files.CrashFileSystem;
 import io.raftkit.testkit.simulation.environment.CrashableSharedLog;
 import io.raftkit.testkit.simulation.environment.LocalClock;
+import io.raftkit.testkit.simulation.environment.MachineFaults;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import io.raftkit.testkit.simulation.environment.SimulatedSnapshotStore;
 import io.raftkit.testkit.simulation.environment.VirtualLoops;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One process of a host, from its start to its crash or stop. Tells each group's observers what concerns it. */
 final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNetwork.Tap {
+    private static final int MAX_CHANGES_IN_CRASH = 40;
+
     private final SimulatedHost host;
     private final Deployment deployment;
     private final CrashableSharedLog log;
@@ -40,6 +44,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
     private final List<ReplicaNode> running = new ArrayList<>();
     private @Nullable RaftHost raft;
     private boolean isPowerFailing;
+    private boolean isFailing;
     private boolean terminated;
 
     HostProcess(
@@ -80,9 +85,13 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
     private void setUp(GroupBuilder group) {
         ReplicaNode node = new ReplicaNode(group.id(), host, this, deployment);
         prepared.put(group.id(), node);
-        group.stateMachine(node.stateMachine())
-                .listener(node)
-                .snapshotPolicy(SnapshotPolicy.of(deployment.settings().config()))
+        if (deployment.underTest().isOnDisk()) {
+            group.stateMachine(node::stateMachine);
+        } else {
+            group.stateMachine(node.stateMachine(Path.of("")));
+        }
+        deployment.settings().snapshotPolicy().ifPresent(group::snapshotPolicy);
+        group.listener(node)
                 .linger(Duration.ZERO)
                 .applicationVersion(deployment.underTest().application().applicationVersion());
         host.replicas()
@@ -122,10 +131,47 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
         return isPowerFailing || terminated;
     }
 
-    void crash() {
+    boolean hasStarted() {
+        return raft != null;
+    }
+
+    void pauseBetweenClocks(long nanos) {
+        loops.pauseBetweenClocks(nanos);
+    }
+
+    /** Whether the application knows that the disk has failed, and will end this process soon. */
+    boolean isFailing() {
+        return isFailing;
+    }
+
+    boolean hasLogFailed() {
+        return log.hasFailed() || (raft != null && raft.failure().isPresent());
+    }
+
+    /** A node or a call has met an injected fault. The host goes on, unless its log has failed or data is corrupt. */
+    void diskFailed() {
+        if (!isFailing && (hasLogFailed() || host.faults().corruption() != MachineFaults.Corruption.NONE)) {
+            isFailing = true;
+            deployment.time().schedule(random.nextLong(deployment.timeout()), this, host::breakDown);
+        }
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        diskFailed();
+    }
+
+    /** Cuts the power, often while states commit to {@code files}. */
+    void crash(CrashFileSystem files) {
         terminated = true;
         log.crash();
         snapshots.forEach(SimulatedSnapshotStore::crash);
+        if (!files.isPoweredOff()) {
+            files.powerOffAfter(random.nextInt(MAX_CHANGES_IN_CRASH));
+        }
+        running.forEach(ReplicaNode::finishCommit);
+        files.powerOff();
+        running.forEach(ReplicaNode::releaseState);
         running.forEach(ReplicaNode::end);
     }
 
@@ -137,6 +183,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
 
     /** Reports the statuses that the last event has changed. It may have been one of any group. */
     void reportStatuses() {
+        host.limitDirectory();
         for (int i = 0; i < running.size() && !terminated; i++) {
             running.get(i).reportStatus();
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * One run of hosts, in four phases:
  *
  * <ol>
- *   <li>Clients write and read while faults occur.
+ *   <li>Clients write and read while faults occur, with calm periods in between.
  *   <li>Faults and clients stop. Each group must elect a leader, and all operations must end.
  *   <li>Several times, the groups fall quiet, and a host or a node is lost. Its groups must elect other leaders.
  *   <li>Each group must serve a write and a read, within the bounds of the disk, and again after a power cut of all.
@@ -57,6 +57,10 @@ public final class HostRun {
             operator.start(faults::call);
             clients.start();
             faults.start();
+            deployment
+                    .plan()
+                    .pace()
+                    .alternate(deployment.time(), deployment.plan().faultNanos(), deployment::calm);
         });
         deployment.run(deployment.plan().faultNanos());
         deployment.perform(clients::stop);
@@ -189,11 +193,9 @@ public final class HostRun {
 
     /** Each node takes the snapshots that are due, and the shared log frees the space behind them. */
     private void requireBoundedDisks() {
-        long limit = deployment.settings().config().snapshotEntries();
+
         Function<SimulatedGroup, Optional<String>> overdue = group -> group.nodes().stream()
-                .map(ReplicaNode::status)
-                .filter(status -> (status.lastApplied() - status.snapshotIndex()) / 2 > limit)
-                .map(status -> status.id() + " takes no snapshot, although one is due every " + limit + " entries")
+                .flatMap(node -> node.overdueSnapshot().stream())
                 .findFirst();
         Supplier<Optional<SimulationFailure>> excess = () -> Stream.concat(
                         deployment.groups().stream()

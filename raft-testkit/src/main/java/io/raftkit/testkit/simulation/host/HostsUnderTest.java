@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
  * The user's code in a run of hosts.
  *
  * @param application the state machine of all groups, and the requests to it
+ * @param isOnDisk whether that is a {@link io.raftkit.spi.DurableStateMachine}, which needs a directory
  * @param log the shared log; null for the simulated one
  * @param expectation of each group's history; null if it is not needed
  */
 public record HostsUnderTest(
         SystemUnderTest application,
+        boolean isOnDisk,
         UserHostDisk.@Nullable Store log,
         @Nullable HistoryExpectation expectation) {}

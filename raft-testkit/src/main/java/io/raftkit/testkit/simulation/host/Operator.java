@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,38 @@ final class Operator {
                 && deployment.hosts().stream()
                         .flatMap(host -> host.replicas().of(group.id()).stream())
                         .allMatch(replica -> replica.group() == group);
+    }
+
+    /** A host that is down or paused keeps its old replica for a while. Such replicas must not be a majority. */
+    boolean canRecreate(SimulatedGroup group, Predicate<SimulatedHost> keeps) {
+        long kept = group.replicas().values().stream()
+                .map(SimulatedReplica::host)
+                .filter(keeps)
+                .count();
+        return isFree(group) && 2 * kept < group.replicas().size();
+    }
+
+    /**
+     * Gives a host an empty disk, unless the members of one of its groups are changing. It joins its groups again;
+     * those that have lost their majority with it are deleted and created again.
+     */
+    void replaceDisk(SimulatedHost host) {
+        List<SimulatedReplica> lost = host.replicas().all().stream()
+                .filter(replica -> !replica.group().isDeleted())
+                .toList();
+        Predicate<SimulatedGroup> isTolerable = group -> group.replicas().size() >= 3
+                ? isFree(group)
+                : canRecreate(group, other -> other != host && !other.isActive());
+        if (lost.stream().map(SimulatedReplica::group).allMatch(isTolerable)) {
+            host.wipe();
+            for (SimulatedReplica replica : lost) {
+                if (replica.group().replicas().size() >= 2) {
+                    replace(replica);
+                } else {
+                    recreate(replica.group());
+                }
+            }
+        }
     }
 
     /** Deletes a group, and creates another one of that name. */

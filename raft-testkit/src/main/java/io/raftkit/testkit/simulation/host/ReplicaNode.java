@@ -4,10 +4,13 @@ import io.raftkit.RaftNode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Snapshot;
+import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.cluster.ClientCalls;
@@ -16,6 +19,7 @@ import io.raftkit.testkit.simulation.observation.ClientRequest;
 import io.raftkit.testkit.simulation.observation.DiskContents;
 import io.raftkit.testkit.simulation.observation.LogImage;
 import io.raftkit.testkit.simulation.observation.NodeView;
+import io.raftkit.testkit.simulation.observation.ObservedDurableStateMachine;
 import io.raftkit.testkit.simulation.observation.ObservedStateMachine;
 import io.raftkit.testkit.simulation.observation.Observer;
 import io.raftkit.testkit.simulation.observation.ReadLevel;
@@ -25,6 +29,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -47,6 +52,14 @@ final class ReplicaNode implements NodeListener {
     private @Nullable SimulatedReplica replica;
     private @Nullable RaftNode raft;
     private @Nullable NodeStatus status;
+    private @Nullable ObservedDurableStateMachine onDisk;
+
+    /** The last applied index at which the disk may have failed a snapshot. The next one is due an interval later. */
+    private long excusedIndex;
+
+    /** The most entries that were applied at once since the last snapshot, or while that was written. */
+    private long largestStep;
+
     private boolean failsNextCommand;
     private boolean hasEnded;
 
@@ -87,11 +100,20 @@ final class ReplicaNode implements NodeListener {
     }
 
     /** Creates the state machine of the node, which reports to the oracles of its group. */
-    StateMachine stateMachine() {
+    StateMachine stateMachine(Path directory) {
         Observer ofGroup = new Observer() {
             @Override
             public void applied(NodeView placeholder, AppliedCommand applied) {
+                if (failsNextCommand) {
+                    throw new InjectedFailure();
+                }
                 group().observers().applied(replica().view(), applied);
+            }
+
+            @Override
+            public void stateCommitted(NodeView placeholder, long index) {
+                deployment.hostCounters().stateCommits++;
+                group().observers().stateCommitted(replica().view(), index);
             }
 
             @Override
@@ -100,16 +122,50 @@ final class ReplicaNode implements NodeListener {
             }
         };
         DiskContents none = new DiskContents(Incarnation.UNKNOWN, new LogImage(), new ArrayDeque<>());
-        StateMachine machine = deployment.underTest().application().machines().apply(Path.of(""));
-        return new ObservedStateMachine(machine, new NodeView(host.id(), none.log(), none), ofGroup) {
-            @Override
-            public Bytes apply(ApplyContext context, Bytes command) {
-                if (failsNextCommand) {
-                    throw new InjectedFailure();
-                }
-                return super.apply(context, command);
+        StateMachine machine = deployment.underTest().application().machines().apply(directory);
+        NodeView view = new NodeView(host.id(), none.log(), none);
+        if (deployment.underTest().isOnDisk()) {
+            onDisk = new ObservedDurableStateMachine((DurableStateMachine) machine, view, ofGroup);
+            return onDisk;
+        }
+        return new ObservedStateMachine(machine, view, ofGroup);
+    }
+
+    /** Lets a state on disk go on with its commit while the power fails. */
+    void finishCommit() {
+        if (onDisk != null) {
+            onDisk.finishQuietly();
+        }
+    }
+
+    /** Releases the locks of a state on disk after the power has failed. */
+    void releaseState() {
+        try {
+            if (onDisk != null) {
+                onDisk.close();
             }
-        };
+        } catch (IllegalStateException expected) {
+            group().trace().noted(host.id() + " could not close its state without power");
+        }
+    }
+
+    /** Describes a snapshot that has been due for a whole interval. By default, a state on disk takes none. */
+    Optional<String> overdueSnapshot() {
+        RaftConfig config = deployment.settings().config();
+        long interval = config.snapshotEntries();
+        long slack = 0;
+        if (deployment.settings().snapshotPolicy().isEmpty()) {
+            slack = largestStep; // the wait for its turn is in proportion to the backlog at which the node decides
+            DiskContents.StoredSnapshot last =
+                    replica().view().disk().snapshots().peekLast();
+            double growth =
+                    last == null ? 0 : config.snapshotGrowth() * last.snapshot().sizeBytes();
+            interval = onDisk == null ? Math.max(interval, (long) growth / LogEntry.HEADER_BYTES) : Long.MAX_VALUE;
+        }
+        long behind = status().lastApplied() - Math.max(status().snapshotIndex(), excusedIndex);
+        return behind / 2 - slack > interval
+                ? Optional.of(host.id() + " takes no snapshot, although one is due every " + interval + " entries")
+                : Optional.empty();
     }
 
     /** Whether the state machine throws an exception when it applies the next command. */
@@ -136,8 +192,14 @@ final class ReplicaNode implements NodeListener {
     void reportStatus() {
         NodeStatus before = status();
         NodeStatus after = raft().status();
+        if (host.faults().mayFailSnapshots()) {
+            excusedIndex = after.lastApplied();
+        }
         if (!Statuses.isSame(after, before)) {
             status = after;
+            largestStep = after.snapshotIndex() == before.snapshotIndex()
+                    ? Math.max(largestStep, after.lastApplied() - Math.max(before.lastApplied(), after.snapshotIndex()))
+                    : Math.max(0, after.lastApplied() - after.snapshotIndex());
             group().observers().changed(replica().view(), before, after);
         }
     }
@@ -165,7 +227,7 @@ final class ReplicaNode implements NodeListener {
     void close(long nanos) {
         group().trace().noted(host.id() + " closes its node");
         replica().keepClosedUntil(deployment.time().now() + nanos);
-        raft().close();
+        host.succeeds(raft()::close);
     }
 
     @Override
@@ -176,6 +238,11 @@ final class ReplicaNode implements NodeListener {
     @Override
     public void snapshotInstalled(Snapshot snapshot) {
         deployment.counters().snapshotsInstalled++;
+    }
+
+    @Override
+    public void diskFull() {
+        deployment.hostCounters().fullDisks++;
     }
 
     @Override
@@ -195,7 +262,7 @@ final class ReplicaNode implements NodeListener {
                         "No Unexpected Error", host.id() + " ignores a message from " + from + ": " + what));
     }
 
-    /** Only the node whose state machine has failed may stop. The application closes it a little later. */
+    /** Only the node whose state machine or disk has failed may stop. The application closes it a little later. */
     @Override
     public void failed(Throwable cause) {
         if (hasEnded || process.isEnding()) {
@@ -203,18 +270,26 @@ final class ReplicaNode implements NodeListener {
         }
         if (Stream.iterate(cause, Objects::nonNull, Throwable::getCause).anyMatch(InjectedFailure.class::isInstance)) {
             group().trace().noted("the state machine of " + host.id() + " has failed");
-            group().observers().ended(replica().view());
             deployment.counters().breakdowns++;
-            deployment.time().schedule(deployment.timeout(), process, () -> {
-                if (!hasEnded) {
-                    close(deployment.timeout());
-                }
-            });
+            closeLater();
+        } else if (host.faults().explains(cause)) {
+            group().trace().noted(host.id() + " has stopped because of its disk: " + cause);
+            process.diskFailed();
+            closeLater();
         } else {
             Violation violation =
                     new Violation("No Unexpected Stop", host.id() + " stopped without an injected fault: " + cause);
             violation.initCause(cause);
             group().observers().report(violation);
         }
+    }
+
+    private void closeLater() {
+        group().observers().ended(replica().view());
+        deployment.time().schedule(deployment.timeout(), process, () -> {
+            if (!hasEnded) {
+                close(deployment.timeout());
+            }
+        });
     }
 }

@@ -6,7 +6,6 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.testkit.history.Checker;
 import io.raftkit.testkit.history.Verdict;
 import io.raftkit.testkit.simulation.cluster.ClientCalls;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
@@ -150,9 +149,7 @@ public final class SimulatedGroup {
     void checkHistory() {
         HistoryExpectation expectation = deployment.underTest().expectation();
         if (history != null && expectation != null && expectation.model() != null) {
-            Verdict verdict = Checker.linearizable(expectation.model())
-                    .resolving(history.log())
-                    .check(history.history());
+            Verdict verdict = history.check(expectation.model());
             if (!verdict.isLinearizable()) {
                 throw deployment.failure(this, "Linearizability of Answers", verdict.toString(), null);
             }

@@ -8,12 +8,11 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.testkit.files.CrashFileSystem;
 import io.raftkit.testkit.simulation.environment.HostDisk;
-import io.raftkit.testkit.simulation.environment.LocalClock;
+import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.environment.MachineFaults;
 import io.raftkit.testkit.simulation.environment.SimulatedHostDisk;
 import io.raftkit.testkit.simulation.environment.StoreContext;
 import io.raftkit.testkit.simulation.environment.UserHostDisk;
-import io.raftkit.testkit.simulation.environment.VirtualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A machine with a disk, a clock, and one {@linkplain HostProcess process} of a host after another. */
-public final class SimulatedHost {
-    private static final long HOUR_MILLIS = 3_600_000;
+public final class SimulatedHost implements Machine {
+
     private static final int MAX_CHANGES_IN_CALL = 8;
 
     private final Endpoint endpoint;
@@ -35,9 +34,11 @@ public final class SimulatedHost {
     private final SplittableRandom random;
     private final double rate;
     private final MachineFaults faults;
-    private final HostDisk disk;
+
     private final StoredReplicas replicas;
-    private final CrashFileSystem files = CrashFileSystem.create();
+    private HostDisk disk;
+    private boolean isFull;
+    private CrashFileSystem files = CrashFileSystem.create();
     private long pausedUntil = Long.MIN_VALUE;
     private @Nullable HostProcess process;
 
@@ -47,14 +48,19 @@ public final class SimulatedHost {
         this.random = random;
         this.rate = 1 + deployment.settings().drift() * (2 * random.nextDouble() - 1);
         this.faults = new MachineFaults(deployment.time());
-        UserHostDisk.Store store = deployment.underTest().log();
-        this.disk = store == null
-                ? new SimulatedHostDisk(random.split())
-                : new UserHostDisk(store, () -> deployment.settings().disk(), faults, random.split());
+        this.disk = emptyDisk();
         this.replicas = new StoredReplicas(this, deployment);
     }
 
-    NodeId id() {
+    private HostDisk emptyDisk() {
+        UserHostDisk.Store store = deployment.underTest().log();
+        return store == null
+                ? new SimulatedHostDisk(faults, random.split())
+                : new UserHostDisk(store, () -> deployment.settings().disk(), faults, random.split());
+    }
+
+    @Override
+    public NodeId id() {
         return endpoint.id();
     }
 
@@ -62,7 +68,8 @@ public final class SimulatedHost {
         return endpoint;
     }
 
-    MachineFaults faults() {
+    @Override
+    public MachineFaults faults() {
         return faults;
     }
 
@@ -92,13 +99,28 @@ public final class SimulatedHost {
         return replicas;
     }
 
-    boolean isUp() {
+    @Override
+    public boolean isUp() {
         return process != null;
     }
 
-    /** Whether its application can act: the host is up and not paused. */
+    @Override
+    public boolean hasEverStarted() {
+        return true;
+    }
+
+    @Override
+    public boolean isLeading() {
+        return replicas.all().stream()
+                .flatMap(replica -> replica.node().stream())
+                .anyMatch(node -> node.status().isLeader());
+    }
+
+    /** Whether its application can act: the host is up, not paused, and has not failed. */
     boolean isActive() {
-        return process != null && pausedUntil <= deployment.time().now();
+        return process != null
+                && !process.isFailing()
+                && pausedUntil <= deployment.time().now();
     }
 
     /** The running host. */
@@ -112,16 +134,71 @@ public final class SimulatedHost {
     }
 
     /** Starts the host and its stored groups, if it is down. */
-    void start() {
+    @Override
+    public void start() {
         if (process == null) {
             deployment.note(id() + " starts");
-            VirtualTime time = deployment.time();
-            long skew = random.nextLong(-HOUR_MILLIS, HOUR_MILLIS);
-            LocalClock clock = new LocalClock(time, time.now(), random.nextLong() >> 8, rate, () -> 0, () -> skew);
-            process = new HostProcess(this, deployment, disk.open(this::storeContext), clock, random.split());
-            process.start();
-            replicas.checkListed(raft());
+            faults.userStoreOpened();
+            limitDirectory();
+            HostProcess begun = new HostProcess(
+                    this, deployment, disk.open(this::storeContext), faults.newClock(rate, random), random.split());
+            process = begun;
+            if (succeeds(begun::start)) {
+                replicas.checkListed(raft());
+            } else {
+                breakDown();
+            }
         }
+    }
+
+    /** Runs a call to the host, which only an injected fault of the disk may fail. */
+    boolean succeeds(Runnable call) {
+        try {
+            call.run();
+            return true;
+        } catch (StorageException failure) {
+            if (!faults.explains(failure)) {
+                throw failure;
+            }
+            deployment.note(id() + " fails: " + failure.getMessage());
+            Objects.requireNonNull(process).diskFailed();
+            return false;
+        }
+    }
+
+    /** Ends the process because of its disk. Half of the time, the application closes the host first. */
+    void breakDown() {
+        deployment.note(id() + " is shut down because of its disk");
+        deployment.hostCounters().diskFailures++;
+        HostProcess failed = Objects.requireNonNull(process);
+        if (failed.hasStarted() && random.nextBoolean()) {
+            succeeds(failed::stop);
+        }
+        crash();
+        faults.brokeDown();
+    }
+
+    /** Lets the directory have no space while the disk is full. */
+    void limitDirectory() {
+        if (isFull != faults.isFull()) {
+            isFull = faults.isFull();
+            files.limit(isFull ? files.used() : Long.MAX_VALUE);
+        }
+        if (isFull) {
+            faults.userStoreAffected();
+        }
+    }
+
+    /** Replaces the disk by an empty one; a host that is up crashes first. */
+    void wipe() {
+        crash();
+        deployment.note(id() + " loses its disk");
+        deployment.counters().wipes++;
+        faults.corrupt(MachineFaults.Corruption.NONE);
+        disk = emptyDisk();
+        files = CrashFileSystem.create();
+        isFull = false;
+        replicas.wiped();
     }
 
     private StoreContext storeContext(GroupId id) {
@@ -141,15 +218,17 @@ public final class SimulatedHost {
         if (replicas.of(origin.group().id()).isEmpty()) {
             origin.members().accept(builder);
         }
-        builder.start();
-        replicas.checkListed(raft());
+        if (succeeds(builder::start)) {
+            replicas.checkListed(raft());
+        }
     }
 
     /** Removes a replica. */
     void remove(GroupId group) {
         deployment.note(id() + " removes its replica of " + group);
-        replicas.removing(group, () -> raft().remove(group));
-        replicas.checkListed(raft());
+        if (succeeds(() -> replicas.removing(group, () -> raft().remove(group)))) {
+            replicas.checkListed(raft());
+        }
     }
 
     /** Cuts the power, if the host is up. In half of the cases, the other hosts see their connections close. */
@@ -159,7 +238,7 @@ public final class SimulatedHost {
             deployment.note(id() + " crashes");
             deployment.counters().crashes++;
             process = null;
-            crashed.crash();
+            crashed.crash(files);
             files.crash(random);
             if (random.nextBoolean()) {
                 closeConnections();
@@ -187,7 +266,9 @@ public final class SimulatedHost {
         HostProcess stopped = process;
         if (stopped != null) {
             deployment.note(id() + " stops");
-            stopped.stop();
+            if (!succeeds(stopped::stop) || stopped.hasLogFailed()) {
+                crash(); // a failed disk is repaired while its machine is off
+            }
             process = null;
             closeConnections();
         }
@@ -207,6 +288,19 @@ public final class SimulatedHost {
         deployment.allGroups().forEach(group -> group.observers().paused(id(), pausedUntil));
     }
 
+    @Override
+    public void suspend(long time) {
+        faults.suspend(time);
+        pause(time - deployment.time().now());
+    }
+
+    @Override
+    public void pauseBetweenClocks(long nanos) {
+        if (process != null) {
+            process.pauseBetweenClocks(nanos);
+        }
+    }
+
     long pausedUntil() {
         return pausedUntil;
     }
@@ -219,7 +313,12 @@ public final class SimulatedHost {
     /** Ends a pause, and the faults of the disk. */
     void heal() {
         pausedUntil = Long.MIN_VALUE;
+        faults.resume();
         faults.heal();
+        limitDirectory();
+        if (process != null && (process.isFailing() || process.hasLogFailed())) {
+            crash();
+        }
         if (process != null) {
             process.flushSoon();
         }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +44,8 @@ final class StoredReplicas {
     /** The group that the application is removing. */
     private @Nullable GroupId unwanted;
 
-    /** The group whose creation or removal has begun and not returned. */
-    private @Nullable GroupId undecided;
+    /** The groups whose creation or removal has begun and not succeeded. */
+    private final Set<GroupId> undecided = new TreeSet<>();
 
     StoredReplicas(SimulatedHost host, Deployment deployment) {
         this.host = host;
@@ -97,6 +98,12 @@ final class StoredReplicas {
         }
     }
 
+    /** The disk is lost, with all replicas. */
+    void wiped() {
+        undecided.clear();
+        List.copyOf(replicas.keySet()).forEach(this::removed);
+    }
+
     /** Checks the groups that the host lists. */
     void checkListed(RaftHost running) {
         if (!running.stored().equals(replicas.keySet())) {
@@ -107,13 +114,14 @@ final class StoredReplicas {
     }
 
     private void recovered(Map<GroupId, Incarnation> found) {
-        GroupId group = undecided;
-        if (group != null && found.containsKey(group) && !replicas.containsKey(group)) {
-            created(group, Objects.requireNonNull(found.get(group)));
-        } else if (group != null && !found.containsKey(group) && replicas.containsKey(group)) {
-            removed(group);
+        for (GroupId group : undecided) {
+            if (found.containsKey(group) && !replicas.containsKey(group)) {
+                created(group, Objects.requireNonNull(found.get(group)));
+            } else if (!found.containsKey(group) && replicas.containsKey(group)) {
+                removed(group);
+            }
         }
-        undecided = null;
+        undecided.clear();
         new TreeMap<>(found).forEach((each, incarnation) -> {
             if (of(each).filter(known -> known.incarnation().equals(incarnation))
                     .isEmpty()) {
@@ -189,9 +197,9 @@ final class StoredReplicas {
 
             @Override
             public Incarnation create(GroupId group) {
-                undecided = group;
+                undecided.add(group);
                 Incarnation incarnation = log.create(group);
-                undecided = null;
+                undecided.remove(group);
                 created(group, incarnation);
                 return incarnation;
             }
@@ -204,9 +212,9 @@ final class StoredReplicas {
             @Override
             public void remove(GroupId group) {
                 of(group).ifPresent(StoredReplicas.this::requireRemovable);
-                undecided = group;
+                undecided.add(group);
                 log.remove(group);
-                undecided = null;
+                undecided.remove(group);
                 removed(group);
             }
 

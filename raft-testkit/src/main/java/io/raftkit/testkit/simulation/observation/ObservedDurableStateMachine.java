@@ -9,7 +9,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps a durable state machine under test. Stores its own counters with the position of each commit. */
-public final class ObservedDurableStateMachine extends ObservedStateMachine implements DurableStateMachine {
+public final class ObservedDurableStateMachine extends ObservedStateMachine
+        implements DurableStateMachine, AutoCloseable {
     private static final int HEADER_BYTES = 3 * Long.BYTES;
 
     private final DurableStateMachine machine;
@@ -92,5 +93,17 @@ public final class ObservedDurableStateMachine extends ObservedStateMachine impl
     @Override
     public void restore(InputStream source) throws IOException {
         super.restore(source);
+    }
+
+    /** Closes the state machine under test, if it can be closed. */
+    @Override
+    public void close() {
+        if (machine instanceof AutoCloseable closeable) {
+            try {
+                closeable.close();
+            } catch (Exception e) {
+                throw new IllegalStateException("the state cannot be closed", e);
+            }
+        }
     }
 }

@@ -6,9 +6,15 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.spi.LogWrite;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,12 +22,27 @@ import org.jspecify.annotations.Nullable;
  * node, which may catch it, so a violation must also be recorded here.
  */
 public final class Observers implements Observer {
+    private static final ClassValue<Set<String>> OVERRIDDEN = new ClassValue<>() {
+        @Override
+        protected Set<String> computeValue(Class<?> type) {
+            return Stream.of(type.getMethods())
+                    .filter(method -> method.getDeclaringClass() != Observer.class)
+                    .map(Method::getName)
+                    .collect(Collectors.toSet());
+        }
+    };
+
     private final List<Observer> observers = new ArrayList<>();
+
+    /** By the name of an event, the observers that override its method. Most ignore most events. */
+    private final Map<String, Observer[]> interested = new HashMap<>();
+
     private @Nullable Violation violation;
 
     /** Adds an observer at the end. */
     public void add(Observer observer) {
         observers.add(observer);
+        interested.clear();
     }
 
     /**
@@ -30,6 +51,7 @@ public final class Observers implements Observer {
      */
     public void addFirst(Observer observer) {
         observers.add(0, observer);
+        interested.clear();
     }
 
     /** The first violation, if there is one. */
@@ -45,9 +67,20 @@ public final class Observers implements Observer {
         }
     }
 
-    private void notifyEach(Consumer<Observer> event) {
+    private Observer[] interestedIn(String method) {
+        Observer[] found = interested.get(method);
+        if (found == null) {
+            found = observers.stream()
+                    .filter(each -> OVERRIDDEN.get(each.getClass()).contains(method))
+                    .toArray(Observer[]::new);
+            interested.put(method, found);
+        }
+        return found;
+    }
+
+    private void notifyEach(String method, Consumer<Observer> event) {
         try {
-            for (Observer observer : observers) {
+            for (Observer observer : interestedIn(method)) {
                 event.accept(observer);
             }
         } catch (Violation found) {
@@ -57,121 +90,121 @@ public final class Observers implements Observer {
 
     @Override
     public void started(NodeView node, NodeStatus status) {
-        notifyEach(observer -> observer.started(node, status));
+        notifyEach("started", observer -> observer.started(node, status));
     }
 
     @Override
     public void writing(NodeView node, LogWrite write) {
-        notifyEach(observer -> observer.writing(node, write));
+        notifyEach("writing", observer -> observer.writing(node, write));
     }
 
     @Override
     public void written(NodeView node, long from) {
-        notifyEach(observer -> observer.written(node, from));
+        notifyEach("written", observer -> observer.written(node, from));
     }
 
     @Override
     public void reset(NodeView node, LogId lastIncluded) {
-        notifyEach(observer -> observer.reset(node, lastIncluded));
+        notifyEach("reset", observer -> observer.reset(node, lastIncluded));
     }
 
     @Override
     public void persisted(NodeView node) {
-        notifyEach(observer -> observer.persisted(node));
+        notifyEach("persisted", observer -> observer.persisted(node));
     }
 
     @Override
     public void sent(NodeView node, NodeId to, Message message) {
-        notifyEach(observer -> observer.sent(node, to, message));
+        notifyEach("sent", observer -> observer.sent(node, to, message));
     }
 
     @Override
     public void received(NodeView node, NodeId from, Message message) {
-        notifyEach(observer -> observer.received(node, from, message));
+        notifyEach("received", observer -> observer.received(node, from, message));
     }
 
     @Override
     public void changed(NodeView node, NodeStatus before, NodeStatus after) {
-        notifyEach(observer -> observer.changed(node, before, after));
+        notifyEach("changed", observer -> observer.changed(node, before, after));
     }
 
     @Override
     public void applied(NodeView node, AppliedCommand applied) {
-        notifyEach(observer -> observer.applied(node, applied));
+        notifyEach("applied", observer -> observer.applied(node, applied));
     }
 
     @Override
     public void restored(NodeView node, long index, long digest) {
-        notifyEach(observer -> observer.restored(node, index, digest));
+        notifyEach("restored", observer -> observer.restored(node, index, digest));
     }
 
     @Override
     public void stateCommitted(NodeView node, long index) {
-        notifyEach(observer -> observer.stateCommitted(node, index));
+        notifyEach("stateCommitted", observer -> observer.stateCommitted(node, index));
     }
 
     @Override
     public void removed(NodeView node) {
-        notifyEach(observer -> observer.removed(node));
+        notifyEach("removed", observer -> observer.removed(node));
     }
 
     @Override
     public void replicaDiffers(NodeView node, ReplicaDifference difference) {
-        notifyEach(observer -> observer.replicaDiffers(node, difference));
+        notifyEach("replicaDiffers", observer -> observer.replicaDiffers(node, difference));
     }
 
     @Override
     public void ended(NodeView node) {
-        notifyEach(observer -> observer.ended(node));
+        notifyEach("ended", observer -> observer.ended(node));
     }
 
     @Override
     public void wiped(NodeId node) {
-        notifyEach(observer -> observer.wiped(node));
+        notifyEach("wiped", observer -> observer.wiped(node));
     }
 
     @Override
     public void paused(NodeId node, long until) {
-        notifyEach(observer -> observer.paused(node, until));
+        notifyEach("paused", observer -> observer.paused(node, until));
     }
 
     @Override
     public void hung(NodeId node, long until) {
-        notifyEach(observer -> observer.hung(node, until));
+        notifyEach("hung", observer -> observer.hung(node, until));
     }
 
     @Override
     public void faultInjected(InjectedFault fault) {
-        notifyEach(observer -> observer.faultInjected(fault));
+        notifyEach("faultInjected", observer -> observer.faultInjected(fault));
     }
 
     @Override
     public void linksRestored() {
-        notifyEach(Observer::linksRestored);
+        notifyEach("linksRestored", Observer::linksRestored);
     }
 
     @Override
     public void linksRestored(NodeId node) {
-        notifyEach(observer -> observer.linksRestored(node));
+        notifyEach("linksRestored", observer -> observer.linksRestored(node));
     }
 
     @Override
     public void faultsEnded() {
-        notifyEach(Observer::faultsEnded);
+        notifyEach("faultsEnded", Observer::faultsEnded);
     }
 
     @Override
     public void noted(String what) {
-        notifyEach(observer -> observer.noted(what));
+        notifyEach("noted", observer -> observer.noted(what));
     }
 
     @Override
     public void invoked(ClientRequest request) {
-        notifyEach(observer -> observer.invoked(request));
+        notifyEach("invoked", observer -> observer.invoked(request));
     }
 
     @Override
     public void completed(ClientRequest request) {
-        notifyEach(observer -> observer.completed(request));
+        notifyEach("completed", observer -> observer.completed(request));
     }
 }

@@ -5,7 +5,9 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observer;
 import io.raftkit.testkit.simulation.observation.Violation;
+import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A node uses the last configuration in its log (§6). Any majorities of two consecutive configurations overlap. A
@@ -16,6 +18,10 @@ final class ConfigurationSafety implements Observer {
     private static final String NAME = "Configuration Safety";
 
     private final CommittedLog committedLog;
+
+    /** Pairs that were found equal. Comparing all members after each event would be slow. */
+    private final IdentityHashMap<Configuration, Configuration> equal = new IdentityHashMap<>();
+
     private long checked;
 
     /** Checks the committed configurations in {@code committedLog}. */
@@ -45,13 +51,25 @@ final class ConfigurationSafety implements Observer {
         boolean isSame = expected == null
                 ? status.configurationIndex() == 0
                 : status.configurationIndex() == expected.getKey()
-                        && status.configuration().equals(expected.getValue());
+                        && isEqual(status.configuration(), expected.getValue());
         if (!isSame) {
             throw new Violation(
                     NAME,
                     node.id() + " uses the configuration at index " + status.configurationIndex() + ", "
                             + status.configuration() + ", but the last in its log is " + expected);
         }
+    }
+
+    private boolean isEqual(Configuration used, Configuration logged) {
+        // A configuration is equal to itself at once.
+        if (Objects.equals(equal.get(used), logged)) {
+            return true;
+        }
+        if (!used.equals(logged)) {
+            return false;
+        }
+        equal.put(used, logged);
+        return true;
     }
 
     private void isOneAtATime(NodeView node, NodeStatus leader) {

@@ -41,6 +41,7 @@ public final class Oracles {
                 electionSafety,
                 new LeaderAppendOnly(),
                 new LogMatching(hashes),
+                new SnapshotKeepsSuffix(),
                 new LeaderCompleteness(committedLog),
                 new ElectedByMajority(),
                 new NoOldTermCommit(),

@@ -2,10 +2,13 @@ package io.raftkit.testkit.simulation.run;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.testkit.history.Call;
+import io.raftkit.testkit.history.Checker;
 import io.raftkit.testkit.history.CommitOrder;
 import io.raftkit.testkit.history.History;
+import io.raftkit.testkit.history.Model;
 import io.raftkit.testkit.history.Operation;
 import io.raftkit.testkit.history.Operation.Outcome;
+import io.raftkit.testkit.history.Verdict;
 import io.raftkit.testkit.history.Vocabulary;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.AppliedCommand;
@@ -62,8 +65,13 @@ public final class ClientHistory implements Observer {
     }
 
     /** Returns the log order of the requests that any node has applied. */
-    public CommitOrder log() {
+    private CommitOrder log() {
         return CommitOrder.of(indices);
+    }
+
+    /** Checks the history in the order of the log: bursts have too many concurrent commands for a search. */
+    public Verdict check(Model<?> model) {
+        return Checker.linearizable(model).following(log()).check(history());
     }
 
     /** Weak reads are not part of a linearizable history. */

@@ -156,7 +156,7 @@ final class LivenessPhase {
      * can take long, and a membership change waits for it.
      */
     private void waitWhileProgressing(String what, BooleanSupplier condition) {
-        waitWhileProgressing(what, condition, this::entriesBehind);
+        waitWhileProgressing(what, condition, () -> (entriesBehind() << Integer.SIZE) - snapshotBytesReceived());
     }
 
     /**
@@ -178,6 +178,13 @@ final class LivenessPhase {
     private long entriesBehind() {
         long last = cluster.oracles().committedLog().lastIndex();
         return statuses().stream().mapToLong(each -> last - each.lastApplied()).sum();
+    }
+
+    /** A large state may take many waits to arrive, in which its receiver applies nothing. */
+    private long snapshotBytesReceived() {
+        return intactMembers().stream()
+                .mapToLong(node -> node.view().disk().incoming().state.length())
+                .sum();
     }
 
     private void waitFor(int waits, String what, BooleanSupplier condition) {
@@ -281,10 +288,10 @@ final class LivenessPhase {
     private void leadershipStaysStable() {
         long term = leader().status().map(NodeStatus::term).orElse(0L);
         NodeId[] campaigning = {null};
-        run(WAITS_WITHOUT_CHANGE, () -> {
+        for (int wait = 0; wait < WAITS_WITHOUT_CHANGE && campaigning[0] == null; wait++) {
+            run(1, () -> false); // terms never decrease, so no election is missed
             statuses().stream().filter(each -> each.term() > term).forEach(each -> campaigning[0] = each.id());
-            return campaigning[0] != null;
-        });
+        }
         if (campaigning[0] != null) {
             throw cluster.failure(
                     "Stable Leadership",

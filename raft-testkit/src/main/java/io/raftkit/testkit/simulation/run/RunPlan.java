@@ -29,6 +29,7 @@ import java.util.random.RandomGenerator;
  * @param stateTriggered faults at critical events
  * @param hardware faults of disks, clocks and links
  * @param sessions the clients that have sessions
+ * @param pace calm periods, and bursts of commands
  */
 public record RunPlan(
         ClusterSettings settings,
@@ -41,7 +42,8 @@ public record RunPlan(
         long durationNanos,
         StateTriggeredFaults.Plan stateTriggered,
         HardwareFaults.Rates hardware,
-        SessionPlan sessions) {
+        SessionPlan sessions,
+        Pace pace) {
     private static final long MICRO = 1_000;
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000_000_000;
@@ -64,21 +66,23 @@ public record RunPlan(
                 0,
                 random.nextInt(1, 7),
                 Draw.one(random, 5 * MILLI, 20 * MILLI, 100 * MILLI),
-                random.nextLong(10 * SECOND, 25 * SECOND),
+                5 * SECOND + random.nextLong(15 * timeout, 40 * timeout),
                 StateTriggeredFaults.Plan.NONE,
                 HardwareFaults.Rates.NONE,
-                SessionPlan.NONE);
+                SessionPlan.NONE,
+                Pace.NONE);
         RunPlan whole = plain.with(random.split());
         RaftConfig last = transfers(config, whole.settings.config().snapshotChunkBytes(), random.split());
         return whole.with(whole.settings.with(last), whole.clients, whole.durationNanos);
     }
 
-    /** Draws the limits of snapshot transfers, and how much of the log a leader keeps meanwhile. */
+    /** Draws the schedule of snapshots, the limits of their transfers, and how much log a leader keeps meanwhile. */
     private static RaftConfig transfers(RaftConfig.Builder config, int chunk, RandomGenerator random) {
         return config.snapshotWindowBytes(Draw.one(random, 1, 4, 64) * (long) chunk)
                 .snapshotSendBytesPerSecond(Draw.one(random, 20_000L, 200_000L, Long.MAX_VALUE, Long.MAX_VALUE))
                 .trailingBytes(Draw.one(random, 300L, 3000L, Long.MAX_VALUE))
                 .transferLogBytes(Draw.one(random, 0L, 2000L, 20_000L, 1L << 30))
+                .snapshotGrowth(Draw.zeroOrOneOf(random, 1.0, 4.0))
                 .build();
     }
 
@@ -86,18 +90,23 @@ public record RunPlan(
     private RunPlan with(SplittableRandom random) {
         long timeout = settings.electionTimeout();
         MembershipChurn.Plan plan = MembershipChurn.Plan.draw(random, timeout);
+        int spares = plan.kinds().isEmpty() ? 0 : random.nextInt(4);
+        GreyFailures.Rates greyRates = GreyFailures.Rates.draw(random, timeout);
+        double leaseShare = Draw.zeroOrOneOf(random, 0.2, 0.5, 1.0);
+        StateTriggeredFaults.Plan triggered = StateTriggeredFaults.Plan.draw(random.split(), timeout);
         return new RunPlan(
-                settings.with(plan.kinds().isEmpty() ? 0 : random.nextInt(4), settings.drift()),
+                settings.with(spares, settings.drift()),
                 faults,
-                GreyFailures.Rates.draw(random, timeout),
+                greyRates,
                 plan,
-                Draw.zeroOrOneOf(random, 0.2, 0.5, 1.0),
+                leaseShare,
                 clients,
                 thinkNanos,
                 durationNanos,
-                StateTriggeredFaults.Plan.draw(random.split(), timeout),
+                triggered,
                 HardwareFaults.Rates.draw(random.split(), timeout),
-                SessionPlan.draw(random.split(), timeout));
+                SessionPlan.draw(random.split(), timeout),
+                Pace.draw(random, timeout, durationNanos + triggered.extraNanos()));
     }
 
     /** Replaces the share of clients that have a session. */
@@ -115,18 +124,27 @@ public record RunPlan(
         return with(settings, number, durationNanos);
     }
 
-    /**
-     * Sends snapshots in pieces of 8 KiB at least. Smaller ones suit a state of a few hundred bytes: this network
-     * reorders them, and the receiver requests them again.
-     */
+    /** See {@link ClusterSettings#withLargeSnapshots}. */
     public RunPlan withLargeSnapshots() {
-        RaftConfig config = settings.config();
-        int chunk = Math.max(config.snapshotChunkBytes(), 1 << 13);
-        RaftConfig larger = config.toBuilder()
-                .snapshotChunkBytes(chunk)
-                .snapshotWindowBytes(Math.max(config.snapshotWindowBytes(), chunk))
-                .build();
-        return with(settings.with(larger), clients, durationNanos);
+        return with(settings.withLargeSnapshots(), clients, durationNanos);
+    }
+
+    /** Leaves out the {@link BurstClient}. */
+    public RunPlan withoutBursts() {
+        Pace calmOnly = new Pace(pace.faultNanos(), pace.calmNanos(), 0);
+        return new RunPlan(
+                settings,
+                faults,
+                grey,
+                churn,
+                leaseReads,
+                clients,
+                thinkNanos,
+                durationNanos,
+                stateTriggered,
+                hardware,
+                sessions,
+                calmOnly);
     }
 
     /** Allows commands of this length. */
@@ -155,7 +173,8 @@ public record RunPlan(
                 otherNanos,
                 stateTriggered,
                 hardware,
-                otherSessions);
+                otherSessions,
+                pace);
     }
 
     /** Whether clients also read from nodes that may be outdated leaders. */
@@ -172,7 +191,7 @@ public record RunPlan(
 
     private static Duration draw(RaftConfig.Builder config, RandomGenerator random) {
         Duration timeout = Duration.ofMillis(Draw.one(random, 100, 200, 400));
-        int batch = Draw.one(random, 64, 150, 600, 1 << 20);
+        int batch = Draw.one(random, 64, 150, 600, 600, 1 << 20, 1 << 20);
         config.electionTimeout(timeout)
                 .heartbeatInterval(timeout.dividedBy(Draw.one(random, 3, 5, 10)))
                 .requestTimeout(timeout.multipliedBy(Draw.one(random, 3, 10)))
@@ -180,8 +199,8 @@ public record RunPlan(
                 .maxBatchBytes(batch)
                 .maxInFlightMessages(Draw.one(random, 1, 2, 8, 256))
                 .maxInFlightBytes(Draw.one(random, 1, 16, 256) * (long) batch)
-                .maxUncommittedBytes(Draw.one(random, 300L, 3000L, 1L << 26))
-                .maxPendingBytes(Draw.one(random, 300L, 3000L, 1L << 26))
+                .maxUncommittedBytes(Draw.one(random, 300L, 3000L, 3000L, 1L << 26, 1L << 26, 1L << 26))
+                .maxPendingBytes(Draw.one(random, 300L, 3000L, 3000L, 1L << 26, 1L << 26, 1L << 26))
                 .logTailBytes(Draw.one(random, 0L, 1500L, 1L << 26))
                 .snapshotEntries(Draw.one(random, 5L, 10L, 30L, 100L, Long.MAX_VALUE))
                 .snapshotLogBytes(Long.MAX_VALUE)

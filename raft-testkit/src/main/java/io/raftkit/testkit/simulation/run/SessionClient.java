@@ -38,8 +38,8 @@ final class SessionClient {
     private final SimulatedCluster cluster;
     private final ClientProcess process;
     private final SplittableRandom random;
-    private final long thinkNanos;
-    private final double silences;
+    private final RunPlan plan;
+    private final Backoff backoff;
     private final int mostPending;
     private final Duration callTimeout;
 
@@ -61,9 +61,8 @@ final class SessionClient {
         this.cluster = cluster;
         this.process = new ClientProcess(cluster, random.split());
         this.random = random;
-        this.thinkNanos = plan.thinkNanos();
-        long silenceNanos = plan.sessions().silenceNanos();
-        this.silences = silenceNanos == 0 ? 0 : (double) thinkNanos / silenceNanos;
+        this.plan = plan;
+        this.backoff = new Backoff(cluster.settings().electionTimeout());
         this.mostPending = Draw.one(random, 1, 3, 10);
         this.callTimeout = cluster.settings().config().electionTimeout().multipliedBy(Draw.one(random, 1, 4, 12));
         scheduleNext();
@@ -79,8 +78,12 @@ final class SessionClient {
         return pending;
     }
 
+    private long thinkNanos() {
+        return Workload.thinkNanos(cluster, plan) + backoff.nanos() / 4;
+    }
+
     private void scheduleNext() {
-        cluster.time().schedule(Draw.exponential(random, thinkNanos), process, () -> {
+        cluster.time().schedule(Draw.exponential(random, thinkNanos()), process, () -> {
             if (!stopped) {
                 act();
                 scheduleNext();
@@ -120,10 +123,11 @@ final class SessionClient {
     }
 
     private void use(Session opened) {
-        if (Draw.chance(random, silences)) {
+        long silenceNanos = plan.sessions().silenceNanos();
+        if (silenceNanos > 0 && Draw.chance(random, (double) thinkNanos() / silenceNanos)) {
             long silence = random.nextLong(LONGEST_SILENCE);
             cluster.inject(FaultKind.PAUSE, () -> "a client pauses", () -> process.pause(silence));
-        } else if (Draw.chance(random, thinkNanos / MEAN_TIME_OF_SESSION)) {
+        } else if (Draw.chance(random, thinkNanos() / MEAN_TIME_OF_SESSION)) {
             opened.close();
         } else if (random.nextInt(3) > 0) {
             propose(opened);
@@ -228,6 +232,7 @@ final class SessionClient {
         pending++;
         cluster.query(node, cluster.systemUnderTest().queries().apply(random), level, done -> {
             pending--;
+            backoff.answered(done);
             if (done.outcome() == ClientRequest.Outcome.OK && done.position() < least) {
                 cluster.observers()
                         .report(new Violation(

@@ -1,11 +1,11 @@
 package io.raftkit.testkit.simulation.run;
 
-import io.raftkit.testkit.history.Checker;
 import io.raftkit.testkit.history.Verdict;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.fault.CriticalEventDetector;
 import io.raftkit.testkit.simulation.fault.GreyFailures;
 import io.raftkit.testkit.simulation.fault.HardwareFaults;
+import io.raftkit.testkit.simulation.fault.LeaseGrant;
 import io.raftkit.testkit.simulation.fault.MembershipChurn;
 import io.raftkit.testkit.simulation.fault.Nemesis;
 import io.raftkit.testkit.simulation.fault.Relocations;
@@ -34,6 +34,7 @@ public final class SimulationRun {
     private final HardwareFaults hardware;
     private final Relocations relocations;
     private final Upgrades upgrades;
+    private final LeaseGrant leases;
     private final SplittableRandom random;
     private final @Nullable HistoryExpectation expectation;
     private final @Nullable ClientHistory history;
@@ -64,6 +65,8 @@ public final class SimulationRun {
                 plan.sessions().upgradeNanos(),
                 plan.faults().downNanos(),
                 new SplittableRandom(cluster.seed()).split());
+        this.leases = new LeaseGrant(cluster, plan.hardware().leaseMillis());
+        plan.pace().alternate(cluster.time(), faultPhaseEnd(), cluster::calm);
         cluster.observers().add(nemesis);
         cluster.observers().add(grey);
         cluster.observers().add(new TransitionDetector(node -> {
@@ -133,6 +136,7 @@ public final class SimulationRun {
         hardware.stop();
         relocations.stop();
         upgrades.stop();
+        leases.stop();
         cluster.endFaults();
         cluster.note("all faults end: the cluster must make progress from now on");
         new LivenessPhase(cluster, workload, livenessCore(), plan.latestNanos(), random).run();
@@ -147,9 +151,7 @@ public final class SimulationRun {
 
     private void checkHistory() {
         if (expectation != null && history != null && expectation.model() != null) {
-            Verdict verdict = Checker.linearizable(expectation.model())
-                    .resolving(history.log())
-                    .check(history.history());
+            Verdict verdict = history.check(expectation.model());
             if (!verdict.isLinearizable()) {
                 throw cluster.failure("Linearizability of Answers", verdict.toString(), null);
             }

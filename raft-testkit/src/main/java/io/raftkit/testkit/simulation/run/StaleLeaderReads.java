@@ -17,15 +17,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends reads to all leaders whenever two nodes consider themselves leaders; the outdated one must not answer. This
- * happens after each acknowledged write and, for lease reads, also after each election. A leader that has just made way
+ * happens after acknowledged writes and, for lease reads, also after each election. A leader that has just made way
  * for another gets lease reads too, as long as its lease would have lasted.
  */
 final class StaleLeaderReads implements Observer {
+    /** A burst of writes needs no burst of reads. */
+    private static final int READS_PER_TIMEOUT = 20;
+
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
     private boolean stopped;
     private @Nullable NodeId formerLeader;
     private long formerLeaseEnd;
+    private long nextReads;
 
     /** Sends reads to the nodes of {@code cluster}. */
     StaleLeaderReads(SimulatedCluster cluster, SplittableRandom random) {
@@ -51,7 +55,10 @@ final class StaleLeaderReads implements Observer {
 
     @Override
     public void completed(ClientRequest request) {
-        if (request.isWrite() && request.outcome() == ClientRequest.Outcome.OK) {
+        if (request.isWrite()
+                && request.outcome() == ClientRequest.Outcome.OK
+                && cluster.time().now() >= nextReads) {
+            nextReads = cluster.time().now() + cluster.settings().electionTimeout() / READS_PER_TIMEOUT;
             readAtLeaders(leader -> {
                 ask(leader, ReadLevel.LINEARIZABLE);
                 readByLease(leader);

@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation.run;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SimulatedNode;
@@ -11,12 +12,18 @@ import io.raftkit.testkit.simulation.observation.ReadLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
 
-/** Clients that send commands and queries to running nodes: some by a session, the others one request at a time. */
+/**
+ * Clients that send commands and queries to running nodes: some by a session, the others one request at a time. Unless
+ * there are none, a {@link BurstClient} joins them.
+ */
 final class Workload {
     private final SimulatedCluster cluster;
     private final SplittableRandom random;
-    private final long thinkNanos;
+    private final RunPlan plan;
+    private final BurstClient bursts;
     private final double leaseReads;
     private final List<SessionClient> sessions = new ArrayList<>();
     private int pending;
@@ -25,7 +32,7 @@ final class Workload {
     /** Starts the clients. */
     Workload(SimulatedCluster cluster, RunPlan plan, SplittableRandom random) {
         this.cluster = cluster;
-        this.thinkNanos = plan.thinkNanos();
+        this.plan = plan;
         this.leaseReads = plan.leaseReads();
         this.random = random;
         SplittableRandom ofSessions = new SplittableRandom(~cluster.seed());
@@ -33,48 +40,96 @@ final class Workload {
             if (Draw.chance(ofSessions, plan.sessions().share())) {
                 sessions.add(new SessionClient(cluster, plan, ofSessions.split()));
             } else {
-                scheduleNext();
+                scheduleNext(new Backoff(cluster.settings().electionTimeout()));
             }
         }
+        this.bursts = new BurstClient(
+                cluster.time(), plan.pace(), cluster.settings().electionTimeout(), new Leaders(), random.split());
+        if (plan.clients() > 0) {
+            bursts.start();
+        }
+    }
+
+    private final class Leaders implements BurstClient.Target {
+        @Override
+        public long committed() {
+            return cluster.oracles().committedLog().lastIndex();
+        }
+
+        @Override
+        public List<BurstClient.Leader> leaders() {
+            return cluster.nodes().stream()
+                    .filter(SimulatedNode::isLeading)
+                    .<BurstClient.Leader>map(node -> (command, whenDone) -> cluster.propose(node, command, whenDone))
+                    .toList();
+        }
+
+        @Override
+        public Bytes command(RandomGenerator source) {
+            return cluster.systemUnderTest().commands().apply(source);
+        }
+    }
+
+    /** The mean time between two requests of a client. They are rare while they would cost much and find little. */
+    static long thinkNanos(SimulatedCluster cluster, RunPlan plan) {
+        boolean isAhead = plan.pace()
+                .isAhead(
+                        cluster.oracles().committedLog().lastIndex(),
+                        cluster.time().now());
+        return cluster.isCalm() || isAhead
+                ? Math.max(plan.thinkNanos(), cluster.settings().electionTimeout() / 2)
+                : plan.thinkNanos();
     }
 
     /** Stops the clients after their current request. */
     void stop() {
         stopped = true;
+        bursts.stop();
         sessions.forEach(SessionClient::stop);
     }
 
     /** The number of open requests. */
     int pending() {
-        return pending + sessions.stream().mapToInt(SessionClient::pending).sum();
+        return pending
+                + bursts.pending()
+                + sessions.stream().mapToInt(SessionClient::pending).sum();
     }
 
-    private void scheduleNext() {
-        cluster.time().schedule(Draw.exponential(random, thinkNanos), VirtualTime.Owner.SIMULATION, this::sendRequest);
+    private void scheduleNext(Backoff backoff) {
+        long delay = Draw.exponential(random, thinkNanos(cluster, plan) + backoff.nanos());
+        cluster.time().schedule(delay, VirtualTime.Owner.SIMULATION, () -> sendRequest(backoff));
     }
 
-    private void sendRequest() {
+    private void sendRequest(Backoff backoff) {
         if (stopped) {
             return;
         }
         List<SimulatedNode> up = new ArrayList<>(cluster.nodes());
         up.removeIf(node -> !node.isUp());
         if (up.isEmpty()) {
-            scheduleNext();
+            scheduleNext(backoff);
             return;
         }
         SimulatedNode node = up.get(random.nextInt(up.size()));
         for (int i = 0; i < up.size() && isOutsider(node); i++) {
             node = up.get(random.nextInt(up.size()));
         }
+        if (backoff.nanos() > 0) {
+            node = redirected(node);
+        }
+        Consumer<ClientRequest> answered = request -> {
+            pending--;
+            backoff.answered(request);
+            scheduleNext(backoff);
+        };
         pending++;
         if (random.nextInt(3) > 0) {
-            cluster.propose(node, cluster.systemUnderTest().commands().apply(random), this::answered);
+            cluster.propose(node, cluster.systemUnderTest().commands().apply(random), answered);
         } else {
             Bytes query = cluster.systemUnderTest().queries().apply(random);
             boolean mayUseLease = Draw.chance(random, leaseReads);
             cluster.counters().leaseReads += mayUseLease ? 1 : 0;
-            cluster.query(node, query, mayUseLease ? ReadLevel.LEASE : ReadLevel.LINEARIZABLE, this::answered);
+            cluster.query(node, query, mayUseLease ? ReadLevel.LEASE : ReadLevel.LINEARIZABLE, answered);
         }
     }
 
@@ -86,8 +141,12 @@ final class Workload {
                 .isPresent();
     }
 
-    private void answered(ClientRequest request) {
-        pending--;
-        scheduleNext();
+    /** The leader that a node names, if that is up; otherwise the node. */
+    private SimulatedNode redirected(SimulatedNode node) {
+        return node.status()
+                .map(NodeStatus::leader)
+                .map(cluster::node)
+                .filter(SimulatedNode::isUp)
+                .orElse(node);
     }
 }

@@ -1,0 +1,31 @@
+package io.raftkit.testkit.simulation.environment;
+
+import io.raftkit.model.NodeId;
+import io.raftkit.testkit.simulation.observation.FaultKind;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** All machines of a simulation and their network, as the injector of hardware faults sees them. */
+public interface Machines {
+    VirtualTime time();
+
+    SimulatedNetwork network();
+
+    /** The election timeout in nanoseconds. */
+    long timeout();
+
+    /** All machines, in a fixed order. */
+    List<Machine> all();
+
+    /** Whether the logs are the simulator's own, which can be told that a record is corrupt. */
+    boolean hasSimulatedLogs();
+
+    /** Runs {@code action}, unless the simulation leaves this fault out. */
+    void inject(FaultKind kind, Supplier<String> what, Runnable action);
+
+    /** Cuts the power of a machine, if it is up. */
+    void crash(NodeId id);
+
+    /** Gives a machine an empty disk, unless the others cannot do without its data. One that is up crashes first. */
+    void wipeIfTolerable(NodeId id);
+}

@@ -1,0 +1,91 @@
+package io.raftkit.testkit.simulation.host;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Keeps the state of another state machine in a file, which each commit replaces. */
+public final class StateInFile implements DurableStateMachine {
+    private static final int COMMANDS_PER_COMMIT = 20;
+
+    private final StateMachine machine;
+    private final Path directory;
+    private Bytes position = Bytes.EMPTY;
+    private int uncommitted;
+
+    /** Continues from the last commit in {@code directory}. */
+    public StateInFile(StateMachine machine, Path directory) {
+        this.machine = machine;
+        this.directory = directory;
+        if (Files.exists(file())) {
+            try (var source = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file())))) {
+                position = Bytes.wrap(source.readNBytes(source.readInt()));
+                machine.restore(source);
+            } catch (IOException e) {
+                throw new StorageException("cannot read " + file() + ": " + e, e);
+            }
+        }
+    }
+
+    private Path file() {
+        return directory.resolve("state");
+    }
+
+    @Override
+    public Bytes position() {
+        return position;
+    }
+
+    @Override
+    public boolean isCommitDue() {
+        return uncommitted >= COMMANDS_PER_COMMIT;
+    }
+
+    @Override
+    public Commit commit(Bytes next) {
+        uncommitted = 0;
+        Capture state = capture();
+        return () -> {
+            ByteArrayOutputStream content = new ByteArrayOutputStream();
+            DataOutputStream target = new DataOutputStream(content);
+            target.writeInt(next.length());
+            next.writeTo(target);
+            state.writeTo(target);
+            DurableFiles.createDirectories(directory);
+            DurableFiles.write(file(), Bytes.wrap(content.toByteArray()));
+        };
+    }
+
+    @Override
+    public Bytes apply(ApplyContext context, Bytes command) {
+        uncommitted++;
+        return machine.apply(context, command);
+    }
+
+    @Override
+    public Bytes query(Bytes query) {
+        return machine.query(query);
+    }
+
+    @Override
+    public Capture capture() {
+        return machine.capture();
+    }
+
+    @Override
+    public void restore(InputStream source) throws IOException {
+        machine.restore(source);
+    }
+}

@@ -1,0 +1,25 @@
+package io.raftkit.testkit.simulation.run;
+
+import io.raftkit.testkit.simulation.observation.ClientRequest;
+
+/** The additional wait of a client, which doubles with each refusal and ends with a success. */
+public final class Backoff {
+    private final long timeout;
+    private long nanos;
+
+    /** Waits from a quarter of this election timeout up to twice as long as it. */
+    public Backoff(long timeout) {
+        this.timeout = timeout;
+    }
+
+    /** Takes note of the outcome of a request. */
+    public void answered(ClientRequest request) {
+        boolean isRefused = request.outcome() == ClientRequest.Outcome.DEFINITELY_NOT;
+        nanos = isRefused ? Math.min(Math.max(2 * nanos, timeout / 4), 2 * timeout) : 0;
+    }
+
+    /** The time to wait before the next request. */
+    public long nanos() {
+        return nanos;
+    }
+}
