@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Simulated clusters with {@link FileLog}, whose nodes and disks crash. */
 @Tag("full")
 class FileLogSimulationTest {
-    private static final int SEEDS = 5;
+    private static final int SEEDS = 10;
 
     @Test
     void safetyPropertiesHoldWithTheExampleStore() {
