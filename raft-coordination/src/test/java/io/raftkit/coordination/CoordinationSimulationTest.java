@@ -1,6 +1,7 @@
 package io.raftkit.coordination;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * -Draftkit.from=S} the first one.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class CoordinationSimulationTest {
     static LongStream seeds() {
         long from = Long.getLong("raftkit.from", 0);

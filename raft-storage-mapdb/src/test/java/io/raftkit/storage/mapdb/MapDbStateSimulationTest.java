@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.testkit.simulation.Simulation;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
  * Simulates clusters whose state is in MapDB, on disks that crash with their nodes. To run other seeds: {@code
  * -Draftkit.from=1000 -Draftkit.seeds=100}.
  */
+@Tag("full")
 class MapDbStateSimulationTest {
     private static Bytes anyCommand(RandomGenerator random) {
         return Bytes.utf8("word" + random.nextInt(30) + (random.nextInt(4) == 0 ? "" : " " + random.nextInt()));
