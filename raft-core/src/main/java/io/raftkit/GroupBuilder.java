@@ -91,8 +91,9 @@ public final class GroupBuilder {
     }
 
     /**
-     * Opens the state machine in a directory of its own, which the host deletes with the replica. If the state machine
-     * is {@link AutoCloseable}, the host closes it after the node.
+     * Opens the state machine in a directory of its own, which the host deletes with the replica. {@code opener}
+     * must create the directory if it does not exist. If the state machine is {@link AutoCloseable}, the host closes it
+     * after the node.
      */
     public GroupBuilder stateMachine(Function<Path, ? extends StateMachine> opener) {
         stateMachine = new GroupPlan.InDirectory<>(opener);

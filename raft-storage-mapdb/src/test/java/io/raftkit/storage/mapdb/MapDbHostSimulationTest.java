@@ -45,7 +45,12 @@ class MapDbHostSimulationTest {
     /** In every fourth seed, the states are in MapDB as well. */
     private static HostSimulation hosts(long seed) {
         HostSimulation hosts = HostSimulation.of(seed);
-        return seed % 4 == 1 ? hosts.groups(2).durableStateMachine(LastCommand::new) : hosts;
+        return seed % 4 == 2
+                ? hosts.groups(2)
+                        .durableStateMachine(directory -> new Words(MapDbState.open(directory, 1 << 18)))
+                        .commands(MapDbStateSimulationTest::anyCommand)
+                        .queries(Words::anyQuery)
+                : hosts;
     }
 
     private static SharedLog open(Path directory) {

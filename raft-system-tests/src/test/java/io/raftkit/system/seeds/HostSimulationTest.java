@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
  * -Draftkit.from=S} the first one. {@code -Draftkit.seed=S} runs a single seed.
  */
 class HostSimulationTest {
-    private static final long SEEDS = 20;
+    private static final long SEEDS = 24;
 
     @Test
     @Tag("full")

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 class CanaryTest {
     private static final int MAX_SEEDS = 2_000;
 
-    /** First seed of the search for a double vote; earlier seeds do not reveal it. */
-    private static final long VOTELESS_FROM = 80;
+    /** First seed of the search for a double vote; few seeds reveal it. */
+    private static final long VOTELESS_FROM = 113;
 
     @Test
     void reportingWritesAsDurableTooEarlyIsFound() {

@@ -30,25 +30,25 @@ class MinimiserTest {
     /** A node that forgets its vote needs only two candidates at the same time to vote twice. */
     @Test
     void unneededFaultsAreLeftOut() {
-        SimulationFailure first = failureOf(voteless(7924));
+        SimulationFailure first = failureOf(voteless(113));
 
-        SimulationFailure reported = failureOf(voteless(7924).report(directory, line -> {}));
+        SimulationFailure reported = failureOf(voteless(113).report(directory, line -> {}));
 
         assertThat(first).hasMessageNotContaining("minimised");
         assertThat(reported.property()).isEqualTo(first.property()).isEqualTo("One Vote per Term");
         assertThat(reported)
                 .hasMessageStartingWith(String.valueOf(first.getMessage()))
-                .hasMessageContaining("minimised to 6 of ")
-                .hasMessageContaining("late8      Introduce from n3 to n2 is delayed")
-                .hasMessageContaining("timeline of the minimised run: " + directory.resolve("seed-7924.html"));
-        assertThat(directory.resolve("seed-7924.html"))
+                .hasMessageContaining("minimised to 2 of ")
+                .hasMessageContaining("late1      RequestVote from n1 to n2 is delayed")
+                .hasMessageContaining("timeline of the minimised run: " + directory.resolve("seed-113.html"));
+        assertThat(directory.resolve("seed-113.html"))
                 .content()
-                .contains("One Vote per Term: ", "\"minimised\":\"6 of ", "Introduce from n3 to n2 is delayed");
+                .contains("One Vote per Term: ", "\"minimised\":\"2 of ", "RequestVote from n1 to n2 is delayed");
     }
 
     @Test
     void theMinimisedRunFailsInTheSameWayAndNeedsEachOfItsFaults() {
-        long seed = failing(7378); // has 88 faults, but needs few of them and fails early
+        long seed = failing(137); // has 22 faults, but needs few of them and fails early
         SimulationFailure reported = failureOf(voteless(seed).report(directory, line -> {}));
         Reduction kept = Reduction.parse(kept(reported));
 
@@ -86,7 +86,7 @@ class MinimiserTest {
     @Test
     void aFailureThatIsNotReproducibleIsReportedAsSuch() {
         int[] runs = {0};
-        Simulation moody = voteless(7154).plan(swarm -> {
+        Simulation moody = voteless(207).plan(swarm -> {
             runs[0]++;
             return swarm;
         });

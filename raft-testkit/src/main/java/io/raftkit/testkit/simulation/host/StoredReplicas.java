@@ -170,7 +170,9 @@ final class StoredReplicas {
         if (!replica.hasRun() && requested.containsKey(replica.incarnation())) {
             wanted.putIfAbsent(id, replica.origin()); // the application repeats the call that has failed
         }
-        invited.remove(id);
+        if (replica.hasRun()) { // a move goes on after a creation that the disk has failed
+            invited.remove(id);
+        }
         group.replicas().remove(host.id());
         group.observers().wiped(host.id());
         deployment.hostCounters().removals++;
