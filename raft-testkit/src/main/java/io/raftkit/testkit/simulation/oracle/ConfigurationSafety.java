@@ -61,7 +61,7 @@ final class ConfigurationSafety implements Observer {
     }
 
     private boolean isEqual(Configuration used, Configuration logged) {
-        // A configuration is equal to itself at once.
+        // Fast, because equals() first compares references.
         if (Objects.equals(equal.get(used), logged)) {
             return true;
         }
