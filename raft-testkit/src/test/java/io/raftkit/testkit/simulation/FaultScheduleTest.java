@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** All faults pass through the schedule, and each can be left out. */
 @Tag("soak")
 class FaultScheduleTest {
-    private static final int SEEDS = 8;
+    private static final int SEEDS = 14;
 
     @Test
     void faultsAreNumberedByKind() {

@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Simulated nodes follow the default schedule of snapshots, if their seed says so. */
-class DefaultScheduleTest {
+class SnapshotSchedulesTest {
     @Test
     void seedsChooseBetweenTheDefaultScheduleAndAPolicy() {
         assertThat(LongStream.range(0, 10)
@@ -39,6 +39,6 @@ class DefaultScheduleTest {
             cluster.runFor(Duration.ofMillis(1));
             indexes.add(cluster.status(cluster.leader()).snapshotIndex());
         }
-        return indexes.size() - 1;
+        return indexes.size() - 1L;
     }
 }
