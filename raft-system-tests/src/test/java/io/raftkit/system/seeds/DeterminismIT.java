@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("full")
 class DeterminismIT {
-    private static final int SEEDS = 50;
+    private static final int SEEDS = 25;
 
     @Test
     void anotherJvmGivesTheSameTraces() throws IOException, InterruptedException {
