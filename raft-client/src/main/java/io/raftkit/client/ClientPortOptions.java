@@ -5,6 +5,7 @@ import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.TlsOptions;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,14 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class ClientPortOptions {
     /** No TLS, no tokens, up to 1,000 clients. */
     public static final ClientPortOptions DEFAULTS = new ClientPortOptions(null, false, null, 1000, null, List.of());
-
-    /** A client's permission. Each includes the earlier ones. */
-    enum Right {
-        NOTHING,
-        READ,
-        WRITE,
-        ADMINISTER
-    }
 
     private final @Nullable TlsOptions tls;
     private final boolean isPlainTextAllowed;
@@ -147,9 +140,9 @@ public final class ClientPortOptions {
         return maxConnections;
     }
 
-    @Nullable
-    Supplier<AcceptedTokens> tokens() {
-        return tokens;
+    /** The tokens that were set, for a server that protects its other ports with them too. */
+    public Optional<Supplier<AcceptedTokens>> acceptedTokens() {
+        return Optional.ofNullable(tokens);
     }
 
     @Nullable

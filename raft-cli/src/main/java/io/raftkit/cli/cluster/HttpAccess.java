@@ -2,6 +2,7 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.backup.BackupReceiver;
 import io.raftkit.client.backup.BackupSender;
 import io.raftkit.model.Bytes;
@@ -18,7 +19,6 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -26,9 +26,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Accesses a cluster through the HTTP interface of one server, which forwards requests to the others. */
@@ -36,43 +39,36 @@ final class HttpAccess implements ClusterAccess {
     /** A server answers a membership change within 8 s, or reports that it is still in progress. */
     static final Duration LIMIT = Duration.ofSeconds(20);
 
-    private static final int MAX_PORT = 65535;
     private static final int MAX_REASON_BYTES = 4096;
 
     private final String server;
     private final String token;
-    private final HttpClient client;
+    private final HttpLink link;
 
     /** The beginning of each path: that of a group, or empty. */
     private final String prefix;
 
-    /** Uses the server at {@code host:port}, with a token unless that is empty. */
-    HttpAccess(String server, String token) {
-        this(
-                server,
-                token,
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(LIMIT)
-                        .build(),
-                "");
+    /** Uses the first server of {@code link}, with a token unless that is empty. */
+    HttpAccess(HttpLink link, String token) {
+        this(link.first(), token, link, "");
     }
 
-    private HttpAccess(String server, String token, HttpClient client, String prefix) {
+    private HttpAccess(String server, String token, HttpLink link, String prefix) {
         this.server = server;
         this.token = token;
-        this.client = client;
+        this.link = link;
         this.prefix = prefix;
     }
 
     /** Another server, with the same token. */
-    HttpAccess at(String other) {
-        return new HttpAccess(other, token, client, "");
+    HttpAccess at(NodeId id, String other) throws IOException {
+        link.expect(id, other);
+        return new HttpAccess(other, token, link, "");
     }
 
     /** A group of this server, which is a host. */
     HttpAccess of(GroupId group) {
-        return new HttpAccess(server, token, client, "/groups/" + group);
+        return new HttpAccess(server, token, link, "/groups/" + group);
     }
 
     @Override
@@ -90,11 +86,13 @@ final class HttpAccess implements ClusterAccess {
         private static final long serialVersionUID = 1;
 
         private final int status;
+        private final @Nullable FailureCode code;
         private final String reason;
 
-        Refusal(String server, int status, String reason) {
+        Refusal(String server, int status, @Nullable FailureCode code, String reason) {
             super(server + " refused the request: " + reason.strip());
             this.status = status;
+            this.code = code;
             this.reason = reason.strip();
         }
     }
@@ -119,13 +117,17 @@ final class HttpAccess implements ClusterAccess {
             request.header("Authorization", "Bearer " + token);
         }
         try {
-            HttpResponse<String> response = client.send(
-                    request.method(method, BodyPublishers.ofByteArray(body))
-                            .timeout(LIMIT)
-                            .build(),
-                    BodyHandlers.ofString());
+            HttpResponse<String> response = link.client()
+                    .send(
+                            request.method(method, BodyPublishers.ofByteArray(body))
+                                    .timeout(LIMIT)
+                                    .build(),
+                            BodyHandlers.ofString());
             if (response.statusCode() >= HttpURLConnection.HTTP_MULT_CHOICE) {
-                throw refusal(response.statusCode(), response.body());
+                throw refusal(
+                        response.statusCode(),
+                        response.headers().firstValue(FailureCode.HEADER).orElse(null),
+                        response.body());
             }
             return response;
         } catch (ConnectException e) {
@@ -133,7 +135,7 @@ final class HttpAccess implements ClusterAccess {
         } catch (Refusal | HttpTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            throw noHttp(e);
+            throw link.failure(server, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
@@ -141,15 +143,7 @@ final class HttpAccess implements ClusterAccess {
     }
 
     private URI uri(String path) throws IOException {
-        try {
-            URI uri = URI.create("http://" + (server.startsWith(":") ? "localhost" : "") + server + prefix + path);
-            if (uri.getHost() != null && uri.getPort() <= MAX_PORT && !server.contains("://")) {
-                return uri;
-            }
-        } catch (IllegalArgumentException e) {
-            // The same error as below.
-        }
-        throw new IOException("--server " + server + ": expected host:port");
+        return link.uri(server, prefix + path);
     }
 
     private IOException noServer(ConnectException cause) {
@@ -158,23 +152,24 @@ final class HttpAccess implements ClusterAccess {
                 cause);
     }
 
-    private Refusal refusal(int status, String reason) {
+    private Refusal refusal(int status, @Nullable String label, String reason) {
+        FailureCode code = label == null
+                ? codeOfEarlierRelease(reason)
+                : FailureCode.parse(label).orElse(null);
         boolean lacksToken = status == HttpURLConnection.HTTP_UNAUTHORIZED && token.isEmpty();
-        if (isOfHost(reason)) {
-            return new Refusal(server, status, "it is a host of groups: name one with --group");
+        if (code == FailureCode.GROUP_NEEDED) {
+            return new Refusal(server, status, code, "it is a host of groups: name one with --group");
         }
-        return new Refusal(server, status, lacksToken ? "it needs a token: name its file with --token-file" : reason);
+        return new Refusal(
+                server, status, code, lacksToken ? "it needs a token: name its file with --token-file" : reason);
     }
 
-    private static boolean isOfHost(String reason) {
-        return reason.contains("on a host of groups");
-    }
-
-    private IOException noHttp(IOException cause) {
-        return new IOException(
-                server + " sent no HTTP answer: it has stopped, or this is not its HTTP port. Name a client port with"
-                        + " --client",
-                cause);
+    /** Servers before 0.4.0 send no codes. */
+    private static @Nullable FailureCode codeOfEarlierRelease(String reason) {
+        if (reason.contains("on a host of groups")) {
+            return FailureCode.GROUP_NEEDED;
+        }
+        return reason.contains("does not know the HTTP address") ? FailureCode.NO_ADDRESS : null;
     }
 
     JsonNode get(String path) throws IOException {
@@ -182,55 +177,51 @@ final class HttpAccess implements ClusterAccess {
     }
 
     @Override
-    public JsonNode members() throws IOException {
-        return get("/members");
+    public Members members() throws IOException {
+        return Members.parse(get("/members"));
     }
 
     /** The commit index is read first: an entry that is not committed yet may be replaced meanwhile. */
     @Override
-    public Optional<JsonNode> committedMembers() throws IOException {
+    public Optional<Members> committedMembers() throws IOException {
         long committed = get("/status").path("commitIndex").asLong();
-        return Optional.of(members())
-                .filter(now -> now.path("configurationIndex").asLong() <= committed && !now.has("replacing"));
+        return members().ifCommitted(committed);
     }
 
     @Override
-    public ObjectNode servers() throws IOException {
+    public Map<String, ServerView> servers() throws IOException {
         String self = get("/status").path("id").asText();
-        JsonNode own = view(self);
-        ObjectNode servers = Cluster.JSON.createObjectNode();
+        ServerView own = view(self);
+        Map<String, ServerView> servers = new LinkedHashMap<>();
         for (JsonNode id : get("/ui/nodes").path("nodes")) {
-            servers.set(id.asText(), id.asText().equals(self) ? own : other(id.asText(), self, own));
+            servers.put(id.asText(), id.asText().equals(self) ? own : other(id.asText(), self, own));
         }
-        return servers.has(self) ? servers : servers.set(self, own); // it may have been removed
+        servers.putIfAbsent(self, own); // it may have been removed
+        return servers;
     }
 
-    private JsonNode view(String id) throws IOException {
+    private ServerView view(String id) throws IOException {
         if (get("/ui/nodes/" + URLEncoder.encode(id, StandardCharsets.UTF_8)) instanceof ObjectNode view) {
-            return view.remove(List.of("matches", "stages")); // only the live page needs these
+            return ServerView.parse(view);
         }
         throw new IOException(server + " is not a RaftKit server");
     }
 
-    /** Servers on other hosts cannot be asked if their HTTP is on loopback, which is the default. */
-    private JsonNode other(String id, String self, JsonNode own) {
-        ObjectNode view = Cluster.JSON.createObjectNode();
+    /** Servers on other machines cannot be asked if their HTTP is on loopback, which is the default. */
+    private ServerView other(String id, String self, ServerView own) {
         try {
             return view(id);
         } catch (Refusal e) {
-            if (!e.reason.contains("does not know the HTTP address")) {
-                return view.put("reason", "no answer: " + e.reason);
+            if (e.code != FailureCode.NO_ADDRESS) {
+                return ServerView.silent("no answer: " + e.reason);
             }
         } catch (IOException e) {
-            return view.put("reason", "no answer: " + ErrorText.of(e));
+            return ServerView.silent("no answer: " + ErrorText.of(e));
         }
-        for (JsonNode connected : own.path("connected")) {
-            if (connected.asText().equals(id)) {
-                view.put("seenBy", self).put("reason", "").putArray("connected").add(self);
-                return own.path("leader").asText("").equals(id) ? view.put("role", "leader") : view;
-            }
-        }
-        return view.put("reason", "no answer: it is not connected to " + self);
+        boolean isLeader = own.details() != null && id.equals(own.details().leader());
+        return own.connected().contains(id)
+                ? new ServerView(isLeader ? "leader" : null, "", List.of(self), self, null)
+                : ServerView.silent("no answer: it is not connected to " + self);
     }
 
     @Override
@@ -243,6 +234,11 @@ final class HttpAccess implements ClusterAccess {
     @Override
     public boolean remove(NodeId id) throws IOException {
         return isComplete(exchange("DELETE", "/members/" + id, ""));
+    }
+
+    @Override
+    public boolean readmit(NodeId id) throws IOException {
+        return isComplete(exchange("POST", "/members/" + id + "/readmit", ""));
     }
 
     private static boolean isComplete(HttpResponse<String> response) {
@@ -263,8 +259,7 @@ final class HttpAccess implements ClusterAccess {
 
     /** Unlike {@code HttpClient}, a connection limits the wait for each part of the body. */
     private Optional<SnapshotStream> openBackup() throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) uri("/backup").toURL().openConnection();
+        HttpURLConnection connection = link.open(uri("/backup"));
         try {
             connection.setRequestMethod("POST");
             connection.setInstanceFollowRedirects(false);
@@ -279,11 +274,16 @@ final class HttpAccess implements ClusterAccess {
             }
             InputStream error = Objects.requireNonNullElse(connection.getErrorStream(), InputStream.nullInputStream());
             String reason = new String(error.readNBytes(MAX_REASON_BYTES), StandardCharsets.UTF_8);
+            Refusal refusal = refusal(status, connection.getHeaderField(FailureCode.HEADER), reason);
             connection.disconnect();
-            if (status == HttpURLConnection.HTTP_NOT_FOUND && prefix.isEmpty() && !isOfHost(reason)) {
+            if (status == HttpURLConnection.HTTP_NOT_FOUND
+                    && prefix.isEmpty()
+                    && refusal.code != FailureCode.GROUP_NEEDED) {
                 return Optional.empty();
             }
-            throw refusal(status, reason);
+            throw refusal;
+        } catch (SSLException e) {
+            throw link.failure(server, e);
         } catch (ConnectException e) {
             throw noServer(e);
         }
@@ -324,8 +324,9 @@ final class HttpAccess implements ClusterAccess {
 
     @Override
     public String takeSnapshot() throws IOException {
-        String answer = send("POST", "/snapshot", "").strip();
-        if (!answer.startsWith("up to entry")) { // earlier releases say so with status 200
+        HttpResponse<String> response = exchange("POST", "/snapshot", "");
+        String answer = response.body().strip();
+        if (!isComplete(response) || answer.startsWith("it is being written")) { // earlier releases say so with 200
             throw new IOException("the snapshot is not complete: " + answer);
         }
         return answer;

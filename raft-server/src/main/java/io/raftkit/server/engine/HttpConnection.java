@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoop;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -25,12 +26,14 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.ReferenceCountUtil;
+import io.raftkit.client.access.AuditLog;
 import io.raftkit.model.Bytes;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
-import io.raftkit.server.routes.AccessTokens;
+import io.raftkit.server.routes.Failures;
 import io.raftkit.server.routes.Health;
+import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.setup.ErrorText;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,8 +76,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     }
 
     private final Channel channel;
+    private final String origin;
     private final RequestHandler routes;
-    private final AccessTokens tokens;
+    private final HttpAuthorizer authorizer;
     private final Function<String, CompletableFuture<HttpResponse>> probes;
     private final HttpLimits limits;
 
@@ -82,6 +87,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     /** The kind of wait that this connection is in; null while the server processes a request. */
     private @Nullable ClientWaits wait;
+
+    /** The place of the latest request that was passed to a route. */
+    private PendingRequests.@Nullable Place place;
 
     /** The remaining parts of the response body; null if there are none. */
     private HttpResponse.@Nullable Rest rest;
@@ -105,12 +113,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     HttpConnection(
             Channel channel,
             RequestHandler routes,
-            AccessTokens tokens,
+            HttpAuthorizer authorizer,
             Function<String, CompletableFuture<HttpResponse>> probes,
             HttpLimits limits) {
         this.channel = channel;
+        this.origin = AuditLog.origin(channel.remoteAddress());
         this.routes = routes;
-        this.tokens = tokens;
+        this.authorizer = authorizer;
         this.probes = probes;
         this.limits = limits;
     }
@@ -174,6 +183,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        if (place != null) {
+            place.release();
+        }
         endWait();
         endRest();
         received.forEach(ReferenceCountUtil::release);
@@ -223,7 +235,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
             refusal = Optional.of(malformed(head.decoderResult().cause()));
         } else {
             refusal = read(head)
-                    .or(() -> isProbe() ? Optional.empty() : tokens.refusal(request))
+                    .or(() -> isProbe() ? Optional.empty() : authorizer.refusal(request, origin))
                     .or(() -> HttpRules.refusal(request))
                     .or(() -> ofLength(head));
         }
@@ -316,29 +328,34 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     private void process() {
         endWait();
+        EventLoop loop = channel.eventLoop();
         if (isProbe()) {
-            var unused = probes.apply(request.rawPath()).thenAccept(response -> onLoop(() -> answer(response)));
+            var unused = probes.apply(request.rawPath()).thenAccept(response -> onLoop(loop, () -> answer(response)));
             return;
         }
-        if (!limits.mayProcess()) {
+        PendingRequests.Place admitted = limits.pending.admit(this::processed).orElse(null);
+        place = admitted;
+        if (admitted == null) {
             answer(HttpResponse.problem(HttpResponse.UNAVAILABLE, "too many concurrent requests: try again"));
             return;
         }
         HttpRequest complete = request.with(Bytes.wrap(body.toByteArray()));
         body = new ByteArrayOutputStream(0);
-        var unused = routes.route(complete).thenAccept(response -> onLoop(() -> processed(response)));
+        var unused = authorizer
+                .route(routes, complete, origin)
+                .thenAccept(response -> onLoop(loop, () -> admitted.answer(response)));
     }
 
-    private void onLoop(Runnable task) {
-        if (channel.eventLoop().inEventLoop()) {
+    private static void onLoop(EventLoop loop, Runnable task) {
+        if (loop.inEventLoop()) {
             task.run();
         } else {
-            channel.eventLoop().execute(task);
+            loop.execute(task);
         }
     }
 
     private void processed(HttpResponse response) {
-        limits.processed();
+        isKeptAlive &= !response.equals(PendingRequests.EVICTED); // its pipelined requests would evict further ones
         answer(HttpRules.applied(request, response));
     }
 
@@ -400,13 +417,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
     private void sendRest() {
         HttpResponse.Rest following = rest;
         if (following != null) {
-            var unused = following.next().whenComplete((part, failure) -> onLoop(() -> sendRest(part, failure)));
+            var unused = CompletableFuture.completedFuture(following)
+                    .thenCompose(HttpResponse.Rest::next) // also if it throws
+                    .whenComplete((part, failure) -> onLoop(channel.eventLoop(), () -> sendRest(part, failure)));
         }
     }
 
     private void sendRest(@Nullable Bytes part, @Nullable Throwable failure) {
         if (part == null) {
-            LOG.info("aborted the response to {}: {}", request, failure == null ? "" : ErrorText.of(failure));
+            LOG.info(
+                    "aborted the response to a {} request: {}",
+                    request.method(),
+                    failure == null ? "" : ErrorText.of(Failures.causeOf(failure)));
             // Otherwise a client without chunked encoding would mistake the close for the end of the body.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             channel.close();
@@ -446,7 +468,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        if (cause instanceof IOException) {
+        if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
             LOG.debug("a client disconnected: {}", cause.toString());
         } else {
             LOG.warn("closing a connection after a failure", cause);

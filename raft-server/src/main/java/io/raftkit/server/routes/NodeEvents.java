@@ -3,7 +3,6 @@ package io.raftkit.server.routes;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
-import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -13,15 +12,14 @@ import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.FormerMembers;
 import io.raftkit.server.setup.Json;
 import io.raftkit.server.setup.ServerPlan;
+import io.raftkit.server.setup.Spelling;
 import io.raftkit.spi.NodeListener;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +30,7 @@ public final class NodeEvents implements NodeListener {
 
     private static final String REMOVED =
             "this node was removed from the cluster and does not know its current members."
-                    + " To add it again, start it with an empty data directory and --join";
+                    + " To add it again, start it with an empty data directory and {join}";
     private static final String DISK_FULL = "the disk of the log is full: while this node leads, it refuses writes";
 
     /** The texts that differ between a lone node and a group of a host. */
@@ -43,9 +41,6 @@ public final class NodeEvents implements NodeListener {
     private final FormerMembers former;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     private final ActiveSnapshots snapshots = new ActiveSnapshots(System::nanoTime);
-
-    /** The new incarnations of members that lost their data, as seen by this node while it was leader. */
-    private final Map<NodeId, Incarnation> newIncarnations = new ConcurrentHashMap<>();
 
     /** The reason why this new node does not take part, and the remedy; null if there is no problem. */
     private volatile @Nullable String obstacle;
@@ -95,26 +90,21 @@ public final class NodeEvents implements NodeListener {
         return failure;
     }
 
-    /** The incarnation of a member that lost its data and was started again; empty if this node saw no such member. */
-    public Optional<Incarnation> newIncarnation(NodeId member) {
-        return Optional.ofNullable(newIncarnations.get(member));
-    }
-
     /** The status of the node, without the node itself among the members if it was removed. */
     public NodeStatus status(RaftNode node) {
         NodeStatus status = node.status();
         return isRemoved ? status.with(status.configuration().without(status.id())) : status;
     }
 
-    /** The answer to {@code GET /status}; {@code wording} adapts the advice that names flags. */
-    public HttpResponse document(RaftNode node, UnaryOperator<String> wording) {
+    /** The answer to {@code GET /status}. */
+    public HttpResponse document(RaftNode node, Spelling spelling) {
         NodeStatus status = status(node);
         NodeHealth health = node.health();
         String note = null;
         if (status.role() == ServerRole.NEWCOMER) {
             note = obstacle;
         } else if (isRemoved) {
-            note = wording.apply(advice.get().removed());
+            note = spelling.text(advice.get().removed());
         } else if (health.cause() == NodeHealth.Cause.LOG_DISK_FULL) {
             note = DISK_FULL;
         }
@@ -159,10 +149,5 @@ public final class NodeEvents implements NodeListener {
         String howToJoin = advice.get().howToJoin().apply(cluster);
         LOG.error(howToJoin);
         obstacle = howToJoin;
-    }
-
-    @Override
-    public void memberLostData(NodeId member, Incarnation now) {
-        newIncarnations.put(member, now);
     }
 }

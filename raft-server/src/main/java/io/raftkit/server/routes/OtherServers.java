@@ -1,5 +1,6 @@
 package io.raftkit.server.routes;
 
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.http.HttpRequest;
@@ -7,8 +8,10 @@ import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.setup.Addresses;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
+import io.raftkit.transport.netty.tls.HttpsTrust;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
@@ -40,9 +43,10 @@ public final class OtherServers {
      * The servers of a cluster.
      *
      * @param advertised the HTTP address that a server has advertised, if it is connected
+     * @param https null for plain HTTP
      */
-    public OtherServers(ServerPlan plan, Function<NodeId, Optional<String>> advertised) {
-        this(new HashMap<>(), advertised, new LazyClient(), "");
+    public OtherServers(ServerPlan plan, Function<NodeId, Optional<String>> advertised, @Nullable HttpsTrust https) {
+        this(new HashMap<>(), advertised, new LazyClient(https), "");
         if (plan.file() != null) {
             plan.file()
                     .nodes()
@@ -68,14 +72,28 @@ public final class OtherServers {
 
     /** Created for the first request, because it has a thread. */
     private static final class LazyClient {
+        private final @Nullable HttpsTrust https;
         private @Nullable HttpClient client;
+
+        LazyClient(@Nullable HttpsTrust https) {
+            this.https = https;
+        }
+
+        /** The beginning of the URLs of a server, whose certificate must then name it. */
+        String origin(NodeId server, HostPort address) {
+            if (https == null) {
+                return "http://" + address;
+            }
+            https.expect(address.host(), address.port(), server);
+            return "https://" + address;
+        }
 
         synchronized HttpClient get() {
             if (client == null) {
-                client = HttpClient.newBuilder()
+                HttpClient.Builder builder = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
-                        .connectTimeout(CONNECT_LIMIT)
-                        .build();
+                        .connectTimeout(CONNECT_LIMIT);
+                client = (https == null ? builder : builder.sslContext(https.context())).build();
             }
             return client;
         }
@@ -101,9 +119,10 @@ public final class OtherServers {
         if (address == null || request.header(PASSED_ON) != null) {
             return Optional.empty();
         }
+        String origin = client.origin(to, address);
         String query = request.rawQuery() == null ? "" : "?" + request.rawQuery();
         java.net.http.HttpRequest.Builder copy = java.net.http.HttpRequest.newBuilder(
-                        URI.create("http://" + address + prefix + request.rawPath() + query))
+                        URI.create(origin + prefix + request.rawPath() + query))
                 .timeout(ANSWER_LIMIT)
                 .method(
                         request.method(),
@@ -115,13 +134,16 @@ public final class OtherServers {
         }
         return Optional.of(client.get()
                 .sendAsync(copy.build(), BodyHandlers.ofByteArray())
-                .thenApply(answer -> new HttpResponse(
-                        answer.statusCode(),
-                        Map.of(
-                                "Content-Type",
-                                answer.headers().firstValue("Content-Type").orElse("text/plain")),
-                        Bytes.wrap(answer.body())))
+                .thenApply(answer ->
+                        new HttpResponse(answer.statusCode(), headers(answer.headers()), Bytes.wrap(answer.body())))
                 .exceptionally(failure -> HttpResponse.problem(
-                        HttpResponse.UNAVAILABLE, "node " + to + " does not answer at http://" + address)));
+                        HttpResponse.UNAVAILABLE, "node " + to + " does not answer at " + origin)));
+    }
+
+    private static Map<String, String> headers(HttpHeaders answer) {
+        Map<String, String> kept = new HashMap<>();
+        kept.put("Content-Type", answer.firstValue("Content-Type").orElse("text/plain"));
+        answer.firstValue(FailureCode.HEADER).ifPresent(code -> kept.put(FailureCode.HEADER, code));
+        return kept;
     }
 }

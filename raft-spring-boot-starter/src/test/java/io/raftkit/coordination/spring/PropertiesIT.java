@@ -1,9 +1,13 @@
 package io.raftkit.coordination.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.RaftNode;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.spring.Applications.Plain;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.server.RaftServer;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +44,7 @@ class PropertiesIT {
         id=n1 members=nonsense                      | raftkit.coordination.members:
         id=n1 members=n2=127.0.0.1:7000             | n1
         id=n1 members=n1=0.0.0.0:7000               | raftkit.coordination.plain-text
+        id=n1 members=n1=:1 settings.keep=0         | raftkit.coordination.settings.keep must be at least 1
         id=n1 tls.certificate=a.pem                 | raftkit.coordination.tls.trust is missing
         id=n1 tls.bundle=none                       | raftkit.coordination.tls.bundle:
         id=n1 servers=n1=:7100                      | without a node
@@ -64,6 +69,19 @@ class PropertiesIT {
         FailureAnalysis analysis =
                 new SetupFailureAnalyzer(new StandardEnvironment()).analyze(Objects.requireNonNull(failure));
         return analysis == null ? "" : analysis.getDescription() + analysis.getAction();
+    }
+
+    @Test
+    void configOfACustomizerKeepsTheProperties() {
+        RaftConfig own = RaftConfig.builder().snapshotEntries(5).build();
+        with("in-memory=true settings.max-command-bytes=5000")
+                .withBean(RaftServerCustomizer.class, () -> server -> server.config(own))
+                .run(context -> {
+                    RaftNode node = context.getBean(Coordination.class).server().node();
+                    assertThatThrownBy(() ->
+                                    node.propose(Bytes.wrap(new byte[6000])).join())
+                            .hasMessageContaining("5000");
+                });
     }
 
     @Test
