@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,11 +107,17 @@ final class StoredReplicas {
 
     /** Checks the groups that the host lists. */
     void checkListed(RaftHost running) {
-        if (!running.stored().equals(replicas.keySet())) {
+        if (!agree(running.stored(), replicas.keySet(), undecided)) {
             throw new Violation(
                     replicas.keySet().containsAll(running.stored()) ? LOST : REVIVED,
                     host.id() + " lists " + running.stored() + ", but its log has " + replicas.keySet());
         }
+    }
+
+    /** A creation or removal whose sync has failed may have had its effect. The next recovery decides. */
+    static boolean agree(Set<GroupId> listed, Set<GroupId> expected, Set<GroupId> undecided) {
+        return Stream.concat(listed.stream(), expected.stream())
+                .allMatch(group -> undecided.contains(group) || listed.contains(group) == expected.contains(group));
     }
 
     private void recovered(Map<GroupId, Incarnation> found) {
