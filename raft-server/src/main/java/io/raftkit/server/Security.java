@@ -52,7 +52,8 @@ final class Security {
         if (policy.hasTokensInCode() && (files.containsKey(Role.WRITE) || files.containsKey(Role.ADMINISTER))) {
             LOG.warn(spec.spelling()
                     .text(
-                            "{} has tokens in code and in files, and accepts both at all ports, unless you set {separateTokens}",
+                            "{} has tokens in code and in files, and accepts both at all ports,"
+                                    + " unless you set {separateTokens}",
                             spec.id()));
         }
         HostPort http = spec.plan().self().http();
