@@ -17,7 +17,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 public class AccountsTest {
     @RepeatedTest(5)
     void balancesAreLinearizable(RepetitionInfo seed) {

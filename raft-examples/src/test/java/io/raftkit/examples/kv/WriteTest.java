@@ -12,9 +12,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Versions, expiry and ids of writes, which all depend on the time of the log. */
+@Tag("full")
 class WriteTest {
     private static final Bytes ONE = Bytes.utf8("1");
     private static final Bytes TWO = Bytes.utf8("2");

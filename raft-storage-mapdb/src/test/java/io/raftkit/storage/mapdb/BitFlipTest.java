@@ -23,10 +23,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every flipped bit is detected. */
+@Tag("full")
 class BitFlipTest {
     private static final int SEGMENT_BYTES = 1 << 14;
     private static final int FLIPS_OF_FILES = 500;

@@ -24,10 +24,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates from files: which ones are refused at start, and when new ones are used. */
+@Tag("full")
 class ReloadingCertificatesTest {
     private static final TestCertificates AUTHORITY = new TestCertificates("the cluster's");
     private static final TestCertificates OTHER = new TestCertificates("another");
