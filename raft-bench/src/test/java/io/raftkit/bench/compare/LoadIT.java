@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Load generators with a member that completes requests at once, and with a real cluster. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("full")
+@Tag("soak")
 class LoadIT {
     private static final long STALL_NANOS = 200_000_000;
 

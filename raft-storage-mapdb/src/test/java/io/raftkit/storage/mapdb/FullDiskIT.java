@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.mapdb.volume.MappedFileVol;
 import org.mapdb.volume.VolumeFactory;
 
 /** A store on a real file system of 2 MiB that gets full. Skipped if this process may not mount a file system. */
+@Tag("full")
 class FullDiskIT {
     private static final int LIMIT_SECONDS = 120;
 

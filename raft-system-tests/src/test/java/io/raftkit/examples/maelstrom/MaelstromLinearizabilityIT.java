@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * raft-examples maelstrom}. A {@link LineRouter} replaces Maelstrom.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-@Tag("full")
+@Tag("soak")
 class MaelstromLinearizabilityIT {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final int KEYS = 3;

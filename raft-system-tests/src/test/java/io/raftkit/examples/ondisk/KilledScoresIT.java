@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two nodes with their states on disk are killed again and again under load, at each {@link Moment} in turn. To set the
  * number of kills: {@code -Draftkit.kills=100}.
  */
-@Tag("full")
+@Tag("soak")
 @Timeout(value = 3, unit = TimeUnit.HOURS) // for 1,000 kills; each process has its own limit
 class KilledScoresIT {
     private static final int KILLS = Integer.getInteger("raftkit.kills", 10);

@@ -25,11 +25,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nodes on threads whose state machine, listener or callbacks block. */
 @Timeout(600)
+@Tag("full")
 class BlockingApplicationIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final RaftConfig CONFIG =
