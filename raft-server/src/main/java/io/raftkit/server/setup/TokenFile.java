@@ -48,7 +48,7 @@ public final class TokenFile {
         this.tokens = entries(text, hasComments);
         requireValid(text);
         if (tokens.isEmpty()) {
-            LOG.warn("{} has only comments, so nobody has its role", file);
+            LOG.warn("{} has only comments, and so no token", file);
         }
         ServerDirectory.warnIfReadable(file, "chmod 600 " + file);
     }

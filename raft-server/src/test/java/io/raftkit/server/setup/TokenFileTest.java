@@ -58,7 +58,7 @@ class TokenFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"revoked", "NEW alice", "# nobody"})
+    @ValueSource(strings = {"revoked", "NEW alice", "# no token"})
     void fileThatStaysWithoutATokenRevokes(String content) throws IOException {
         TokenFile file = new TokenFile("adminTokenFile", write("OLD"), true);
         write(content);

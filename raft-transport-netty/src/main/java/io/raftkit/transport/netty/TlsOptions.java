@@ -119,7 +119,7 @@ public final class TlsOptions {
      */
     public TlsOptions clientTrust(Path authorities) {
         if (source == null) {
-            throw new IllegalArgumentException("with TlsOptions.of, the application decides whom to trust:"
+            throw new IllegalArgumentException("TlsOptions.of uses only the application's trust manager:"
                     + " give the client port options of its own");
         }
         return new TlsOptions(
