@@ -114,9 +114,11 @@ public final class AccessPolicy {
 
     /** The highest role that a token has in a request. Code can limit a file's token at the client port. */
     public Optional<Role> roleOf(Port port, String token) {
-        Optional<Role> inCode = highestRole(token, role -> fromCode.getOrDefault(role, Set.of()));
+        Optional<Role> inCode = port == Port.CLIENT
+                ? highestRole(token, role -> fromCode.getOrDefault(role, Set.of()))
+                : Optional.empty();
         Optional<Role> anywhere = highestRole(token, this::tokensOf);
-        return port == Port.CLIENT && inCode.isPresent() ? inCode : anywhere;
+        return inCode.isPresent() ? inCode : anywhere;
     }
 
     /** All comparisons run, in constant time, so that timing reveals nothing. */
