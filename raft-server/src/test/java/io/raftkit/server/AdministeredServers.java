@@ -10,6 +10,7 @@ import io.raftkit.client.RemoteAdministration;
 import io.raftkit.client.access.Role;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
@@ -26,13 +27,12 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -228,13 +228,8 @@ final class AdministeredServers implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(50); // after a minute, leaders readmit unasked
-        while (!condition.getAsBoolean()) {
-            assertThat(deadline - System.nanoTime())
-                    .as("the time left for " + what)
-                    .isPositive();
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-        }
+        // After a minute, leaders readmit unasked.
+        Eventually.holds(what, Duration.ofSeconds(50), condition::getAsBoolean);
     }
 
     @Override
