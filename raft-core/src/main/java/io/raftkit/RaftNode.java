@@ -13,6 +13,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Published;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.NodeMonitor;
 import io.raftkit.runtime.NodeRuntime;
@@ -285,6 +286,11 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     /** Whether this node runs and can serve clients, and if not, why: for health probes and operators. */
     public NodeHealth health() {
         return monitor.health();
+    }
+
+    /** The lasting conditions that endanger the data, as far as this node knows. They change no {@link #health}. */
+    public List<Risk> risks() {
+        return monitor.risks();
     }
 
     /**

@@ -38,6 +38,8 @@ interface NodeComponent extends StartedNode {
 
     HealthCheck healthCheck();
 
+    RiskCheck riskCheck();
+
     HealthWatch healthWatch();
 
     VersionCheck versionCheck();

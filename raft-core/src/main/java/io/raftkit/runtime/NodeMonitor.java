@@ -7,6 +7,7 @@ import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
@@ -57,6 +58,12 @@ public final class NodeMonitor {
         return started == null
                 ? new NodeHealth(false, false, Duration.ZERO, settings + " is not started", NodeHealth.Cause.STOPPED)
                 : started.healthCheck().of(started.status());
+    }
+
+    /** See {@code RaftNode.risks}. */
+    public List<Risk> risks() {
+        NodeComponent started = node.get();
+        return started == null ? List.of() : started.riskCheck().present();
     }
 
     /** See {@code RaftNode.gauges}. */

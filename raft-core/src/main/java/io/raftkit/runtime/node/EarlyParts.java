@@ -13,7 +13,8 @@ public record EarlyParts(
         Measurements measurements,
         Availability availability,
         EventReporter reporter,
-        DiskPolicy diskPolicy) {
+        DiskPolicy diskPolicy,
+        Risks risks) {
     /** Creates the parts, and opens the loop that calls the listener. */
     public static EarlyParts create(NodeSettings settings, NodeListener listener, EventLoops loops, GroupWatch watch) {
         EventLoop events = loops.open(settings + "-events");
@@ -21,6 +22,11 @@ public record EarlyParts(
         Availability availability = new Availability(settings, events);
         EventReporter reporter = new EventReporter(settings, listener, events, availability, measurements, watch);
         return new EarlyParts(
-                new Lifecycle(settings), measurements, availability, reporter, new DiskPolicy(availability, reporter));
+                new Lifecycle(settings),
+                measurements,
+                availability,
+                reporter,
+                new DiskPolicy(availability, reporter),
+                new Risks());
     }
 }
