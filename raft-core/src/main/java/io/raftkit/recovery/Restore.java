@@ -1,5 +1,6 @@
 package io.raftkit.recovery;
 
+import io.raftkit.consensus.RestoredMembers;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
@@ -10,6 +11,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
@@ -22,7 +24,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Fills the empty stores of a server with a backup, so that it is the only member of a new cluster. Needs no state
+ * Fills the empty stores of a server with a backup, so that it begins a new cluster. Needs no state
  * machine. {@code Backups} of raft-server does this for a data directory.
  *
  * <p>The new cluster has its own id, so it refuses the servers and clients of the former one. Its log, and the time of
@@ -32,15 +34,40 @@ import java.util.function.LongConsumer;
 public final class Restore {
     private final GroupId group;
     private final Endpoint self;
+    private final List<Endpoint> members;
 
-    private Restore(GroupId group, Endpoint self) {
+    private Restore(GroupId group, Endpoint self, List<Endpoint> members) {
         this.group = group;
         this.self = self;
+        this.members = members;
     }
 
-    /** A restore for the server with this id, and this address for other nodes. */
+    /** A restore for the only member of the new cluster, with this id and this address for other nodes. */
     public static Restore as(GroupId group, Endpoint self) {
-        return new Restore(group, self);
+        return new Restore(group, self, List.of(self));
+    }
+
+    /**
+     * A restore for one of several first members. Restore the same backup with the same list on each. The cluster
+     * begins when all of them have met, and only if their backups and lists are equal.
+     *
+     * @throws IllegalArgumentException if {@code self} is not among the members, or an id or address is named twice
+     */
+    public static Restore among(GroupId group, NodeId self, List<Endpoint> members) {
+        if (members.stream().map(Endpoint::id).distinct().count() < members.size()
+                || members.stream().map(Endpoint::address).distinct().count() < members.size()) {
+            throw new IllegalArgumentException("an id or an address is named twice among " + members);
+        }
+        Endpoint own = members.stream()
+                .filter(member -> member.id().equals(self))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(self + " is not among the members " + members));
+        return new Restore(group, own, List.copyOf(members));
+    }
+
+    /** The server whose stores this restore fills. */
+    public Endpoint self() {
+        return self;
     }
 
     /**
@@ -48,7 +75,7 @@ public final class Restore {
      * them could begin a cluster without the data.
      *
      * @param progress called repeatedly with the number of bytes written so far
-     * @return the first snapshot of the new cluster
+     * @return the first snapshot of the new cluster; with several members, it has no cluster id yet
      * @throws StorageException if the stores are not empty or in use, or the log cannot be written
      * @throws IOException if the backup is damaged, or the snapshot cannot be written
      */
@@ -67,7 +94,7 @@ public final class Restore {
                 throw new StorageException(self.id() + " has data already: restore a backup into empty stores");
             }
             Snapshot first;
-            try (SnapshotStore.Writer writer = snapshots.begin(alone(backup.snapshot(), created.incarnation()))) {
+            try (SnapshotStore.Writer writer = snapshots.begin(metadata(backup.snapshot(), created.incarnation()))) {
                 first = backup.copyTo(writer, progress);
             }
             LogId last = first.lastIncluded();
@@ -77,14 +104,17 @@ public final class Restore {
         }
     }
 
-    /** The id of the cluster is new because the incarnation is. */
-    private SnapshotMetadata alone(Snapshot backup, Incarnation incarnation) {
-        Configuration former = backup.metadata().configuration();
-        List<Member> members = List.of(new Member(self.id(), self.address(), incarnation));
+    private SnapshotMetadata metadata(Snapshot backup, Incarnation incarnation) {
+        Configuration first = members.size() == 1
+                ? alone(backup.metadata().configuration(), incarnation)
+                : RestoredMembers.of(backup, members);
         return new SnapshotMetadata(
-                backup.lastIncluded(),
-                backup.index(),
-                new Configuration(ClusterId.of(members), members, List.of(), former.leaseMillis(), former.levels()),
-                backup.metadata().timestamp());
+                backup.lastIncluded(), backup.index(), first, backup.metadata().timestamp());
+    }
+
+    /** The id of the cluster is new because the incarnation is. */
+    private Configuration alone(Configuration former, Incarnation incarnation) {
+        List<Member> only = List.of(new Member(self.id(), self.address(), incarnation));
+        return new Configuration(ClusterId.of(only), only, List.of(), former.leaseMillis(), former.levels());
     }
 }

@@ -1,10 +1,14 @@
 package io.raftkit.spi;
 
+import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import java.io.Closeable;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -16,6 +20,46 @@ import java.util.function.LongConsumer;
  */
 public record SnapshotStream(Snapshot snapshot, InputStream state) implements Closeable {
     private static final int BUFFER_BYTES = 1 << 16;
+
+    /**
+     * The group of which a backup was made.
+     *
+     * @param isOfLoneNode whether the name is known to be the setting {@code group} of a node without a host
+     */
+    public record Origin(GroupId group, boolean isOfLoneNode) {
+        /** The encoded form: a byte for {@code isOfLoneNode}, and the name. */
+        public Bytes encode() {
+            return Bytes.utf8((isOfLoneNode ? "\1" : "\0") + group);
+        }
+
+        /** Decodes the result of {@link #encode}, or throws {@link IllegalArgumentException}. */
+        public static Origin decode(Bytes encoded) {
+            if (encoded.isEmpty()) {
+                throw new IllegalArgumentException("the group of the backup is missing");
+            }
+            return new Origin(GroupId.of(encoded.slice(1).toUtf8()), encoded.at(0) == 1);
+        }
+    }
+
+    /** The stream carries the origin, because a released record cannot get another component. */
+    private static final class WithOrigin extends FilterInputStream {
+        private final Origin origin;
+
+        WithOrigin(InputStream state, Origin origin) {
+            super(state);
+            this.origin = origin;
+        }
+    }
+
+    /** The same stream, as the backup of a group. */
+    public SnapshotStream from(Origin origin) {
+        return new SnapshotStream(snapshot, new WithOrigin(state, origin));
+    }
+
+    /** The group of a backup; empty if a release before 0.4.0 has made it. */
+    public Optional<Origin> origin() {
+        return state instanceof WithOrigin named ? Optional.of(named.origin) : Optional.empty();
+    }
 
     /**
      * Copies the state to a writer, and commits it.

@@ -90,23 +90,48 @@ public final class Backups {
      * @throws IOException if the backup is damaged, or the directory contains data or cannot be written
      */
     public static Snapshot restore(Path file, Path directory, Endpoint self, Progress progress) throws IOException {
-        return restore(file, directory, GroupId.DEFAULT, self, progress);
+        try {
+            ServerDirectory.openForImport(directory).close(); // if the file cannot be read, no server must start here
+        } catch (BadInputException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return restore(file, directory, groupOf(file), self, progress);
     }
 
-    /** Like {@link #restore(Path, Path, Endpoint, Progress)}, for a server with the setting {@code group}. */
+    /**
+     * The setting {@code group} of the servers of which a backup was made. The default for a group of hosts, and for a
+     * backup from before 0.4.0.
+     *
+     * @throws IOException if the file is damaged, or is no backup
+     */
+    public static GroupId groupOf(Path file) throws IOException {
+        return SnapshotArchive.origin(file)
+                .filter(SnapshotStream.Origin::isOfLoneNode)
+                .map(SnapshotStream.Origin::group)
+                .orElse(GroupId.DEFAULT);
+    }
+
+    /** Like {@link #restore(Path, Path, Endpoint, Progress)}, for another {@code group} than {@link #groupOf}. */
     public static Snapshot restore(Path file, Path directory, GroupId group, Endpoint self, Progress progress)
             throws IOException {
+        return restore(file, directory, Restore.as(group, self), progress);
+    }
+
+    /**
+     * Like {@link #restore(Path, Path, Endpoint, Progress)}, also for one of several first members: pass {@code
+     * Restore.among(Backups.groupOf(file), id, members)} on each of them.
+     */
+    public static Snapshot restore(Path file, Path directory, Restore server, Progress progress) throws IOException {
         try (ServerDirectory data = ServerDirectory.openForImport(directory);
                 SnapshotStream backup =
                         new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file))) {
             long total = backup.snapshot().sizeBytes();
-            Snapshot first = Restore.as(group, self)
-                    .into(
-                            MapDbLogStore.open(data.log()),
-                            FileSnapshotStore.open(data.snapshots()),
-                            backup,
-                            done -> progress.update(done, total));
-            data.importedBy(self.id());
+            Snapshot first = server.into(
+                    MapDbLogStore.open(data.log()),
+                    FileSnapshotStore.open(data.snapshots()),
+                    backup,
+                    done -> progress.update(done, total));
+            data.importedBy(server.self().id());
             return first;
         } catch (BadInputException | StorageException e) {
             throw new IOException(e.getMessage(), e);

@@ -62,6 +62,20 @@ public final class SnapshotArchive {
     }
 
     /**
+     * The group of a backup, or of the server that wrote a snapshot; empty if the file names none.
+     *
+     * @throws IOException if the header is damaged, or the file is not a snapshot
+     */
+    public static Optional<SnapshotStream.Origin> origin(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, READ)) {
+            SnapshotHeader header = SnapshotHeader.read(channel, file);
+            return Optional.ofNullable(header.origin())
+                    .or(() -> Optional.ofNullable(header.owner())
+                            .map(owner -> new SnapshotStream.Origin(owner.group(), false)));
+        }
+    }
+
+    /**
      * Opens the state in a file. The stream verifies the checksum of each byte before it returns it.
      *
      * @throws IOException if the file is damaged or not a snapshot; the stream throws it, too
@@ -114,7 +128,7 @@ public final class SnapshotArchive {
         requireNew(to);
         if (hasLinkedFiles(from)) {
             try (SnapshotStream source = new SnapshotStream(describe(from), open(from))) {
-                return save(source, to, copied);
+                return save(origin(from).map(source::from).orElse(source), to, copied);
             }
         }
         Path draft = to.resolveSibling(to.getFileName() + ".new");
@@ -153,8 +167,11 @@ public final class SnapshotArchive {
             @Override
             public void ended(AutoCloseable file) {}
         };
-        ByteBuffer header = SnapshotHeader.encode(
+        ByteBuffer plain = SnapshotHeader.encode(
                 source.snapshot().metadata(), SnapshotCompression.NONE.codec(), null, null, Incarnation.UNKNOWN);
+        ByteBuffer header = source.origin()
+                .map(origin -> SnapshotHeader.withOrigin(plain, origin))
+                .orElse(plain);
         try (SnapshotFileWriter writer =
                 new SnapshotFileWriter(draft, source.snapshot().metadata().lastIncluded(), header, completion)) {
             return source.copyTo(writer, written);

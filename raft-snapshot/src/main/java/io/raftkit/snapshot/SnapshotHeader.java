@@ -10,6 +10,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *     state
  * @param owner the server that wrote the file; null if no server did, or one of an earlier version
  * @param incarnation that of the server's log; unknown if a tool, a restore or an earlier version wrote the file
+ * @param origin the group of a backup; null for other files, and backups of earlier versions
  * @param crc the checksum of the header
  * @param length its length in bytes
  */
@@ -35,6 +37,7 @@ record SnapshotHeader(
         @Nullable Snapshot announced,
         @Nullable Owner owner,
         Incarnation incarnation,
+        SnapshotStream.@Nullable Origin origin,
         int crc,
         int length) {
     private static final long MAGIC = 0x52_41_46_54_53_4E_41_50L;
@@ -54,6 +57,7 @@ record SnapshotHeader(
     private static final int ANNOUNCED = 4;
     private static final int OWNER = FIRST_OPTIONAL;
     private static final int INCARNATION = FIRST_OPTIONAL + 1;
+    private static final int ORIGIN = FIRST_OPTIONAL + 2;
 
     /** A node of a Raft group. */
     record Owner(GroupId group, NodeId node) {
@@ -114,6 +118,19 @@ record SnapshotHeader(
                     .putLong(incarnation.value().getMostSignificantBits())
                     .putLong(incarnation.value().getLeastSignificantBits());
         }
+        return finish(header);
+    }
+
+    /** Adds the group of a backup to an encoded header. */
+    static ByteBuffer withOrigin(ByteBuffer encoded, SnapshotStream.Origin origin) {
+        Bytes name = origin.encode();
+        ByteBuffer header = ByteBuffer.allocate(encoded.limit() + 1 + Integer.BYTES + name.length())
+                .put(encoded.slice(0, encoded.limit() - CRC_BYTES));
+        name.writeTo(section(header, ORIGIN, name.length()));
+        return finish(header);
+    }
+
+    private static ByteBuffer finish(ByteBuffer header) {
         header.putInt(FIXED_BYTES - Integer.BYTES, header.position() - FIXED_BYTES);
         return header.putInt(SnapshotFormat.crcUpTo(header, header.position())).flip();
     }
@@ -165,6 +182,7 @@ record SnapshotHeader(
         private @Nullable ChunkCodec codec;
         private @Nullable ByteBuffer announced;
         private @Nullable Owner owner;
+        private SnapshotStream.@Nullable Origin origin;
         private Incarnation incarnation = Incarnation.UNKNOWN;
 
         Sections(ByteBuffer source) {
@@ -183,6 +201,7 @@ record SnapshotHeader(
                 case CONFIGURATION -> configuration = Configuration.decode(Bytes.copyOf(section));
                 case CODEC -> codec = ChunkCodec.of(section.get());
                 case ANNOUNCED -> announced = section;
+                case ORIGIN -> origin = SnapshotStream.Origin.decode(Bytes.copyOf(section));
                 case OWNER -> owner = Owner.decode(Bytes.copyOf(section));
                 case INCARNATION -> incarnation = new Incarnation(new UUID(section.getLong(), section.getLong()));
                 default -> {
@@ -202,7 +221,7 @@ record SnapshotHeader(
             SnapshotMetadata metadata = new SnapshotMetadata(lastIncluded, place.getLong(), configuration, timestamp);
             Snapshot toCome =
                     announced == null ? null : new Snapshot(metadata, announced.getLong(), announced.getInt());
-            return new SnapshotHeader(metadata, codec, toCome, owner, incarnation, crc, length);
+            return new SnapshotHeader(metadata, codec, toCome, owner, incarnation, origin, crc, length);
         }
     }
 }

@@ -34,13 +34,16 @@ public final class BackupReceiver extends InputStream {
      */
     public static SnapshotStream open(Pieces pieces) throws IOException {
         try {
+            Bytes origin = Bytes.EMPTY;
             Bytes first = pieces.next();
             while (!first.isEmpty() && first.at(0) == BackupSender.WAITING) {
+                origin = first.slice(1);
                 first = pieces.next();
             }
             Snapshot snapshot = Snapshot.decode(content(first, BackupSender.DESCRIPTION));
-            return new SnapshotStream(
+            SnapshotStream backup = new SnapshotStream(
                     snapshot, SnapshotStore.verified(snapshot, new BackupReceiver(pieces, snapshot.sizeBytes())));
+            return origin.isEmpty() ? backup : backup.from(SnapshotStream.Origin.decode(origin));
         } catch (IOException | RuntimeException e) {
             pieces.close();
             throw e;

@@ -22,7 +22,10 @@ public final class BackupSender implements AutoCloseable {
     /** The length of the longest piece. */
     public static final int MAX_PIECE_BYTES = 1 << 20;
 
-    /** The snapshot is being written. Tells the receiver that the server is alive. */
+    /**
+     * The snapshot is being written. Tells the receiver that the server is alive. The content is empty or {@code
+     * SnapshotStream.Origin.encode}, which receivers before 0.4.0 skip.
+     */
     static final byte WAITING = 0;
 
     /** The content is {@code Snapshot.encode}. */
@@ -52,6 +55,7 @@ public final class BackupSender implements AutoCloseable {
     private @Nullable SnapshotStream opened;
     private int attempts;
     private long left;
+    private boolean isOriginSent;
     private boolean hasEnded;
 
     /** The backup begins with the first call of {@link #next}. */
@@ -82,7 +86,12 @@ public final class BackupSender implements AutoCloseable {
             opening = node.backup();
         }
         try {
-            opened = opening.get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            SnapshotStream backup = opening.get(WAIT_MILLIS, TimeUnit.MILLISECONDS);
+            if (!isOriginSent && backup.origin().isPresent()) {
+                isOriginSent = true;
+                return piece(WAITING, backup.origin().orElseThrow().encode());
+            }
+            opened = backup;
             left = opened.snapshot().sizeBytes();
             hasEnded = left == 0;
             return piece(DESCRIPTION, opened.snapshot().encode());

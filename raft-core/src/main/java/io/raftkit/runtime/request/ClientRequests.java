@@ -126,7 +126,9 @@ public final class ClientRequests {
         var unused = submit(started -> started.reads()
                         .read(null, false)
                         .thenCompose(fresh -> snapshot())
-                        .thenApply(started.snapshotReader()::openAtLeast))
+                        .thenApply(started.snapshotReader()::openAtLeast)
+                        .thenApply(opened -> opened.from(new SnapshotStream.Origin(
+                                settings.group(), !settings.limits().isShared()))))
                 .whenComplete((opened, failure) -> {
                     if (failure != null) {
                         answer.completeExceptionally(failure);

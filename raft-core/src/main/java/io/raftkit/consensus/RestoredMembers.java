@@ -1,0 +1,65 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Member;
+import io.raftkit.model.Snapshot;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The configuration in a backup that was restored on several servers, before they have met. It has no cluster id, and
+ * the fingerprint of the backup in place of each incarnation, so no server can vote by it.
+ *
+ * <p>The servers start as {@link Newcomer}s, and write the first entry of their cluster after the snapshot. Half of the
+ * cluster id comes from their incarnations, so each restore gives another cluster. The other half is the fingerprint,
+ * so a server recognizes proposals and clusters that began from other data than its own.
+ */
+public final class RestoredMembers {
+    private static final long VERSION_BITS = 0xF000;
+
+    /** The UUID version for custom layouts. As after a recovery, it is not that of {@link ClusterId#of}. */
+    private static final long VERSION = 0x8000;
+
+    private RestoredMembers() {}
+
+    /** The configuration that replaces that of the backup. */
+    public static Configuration of(Snapshot backup, List<Endpoint> members) {
+        Incarnation fingerprint =
+                new Incarnation(UUID.nameUUIDFromBytes(backup.encode().toByteArray()));
+        Configuration former = backup.metadata().configuration();
+        List<Member> waiting = members.stream()
+                .map(member -> new Member(member.id(), member.address(), fingerprint))
+                .toList();
+        return new Configuration(ClusterId.NONE, waiting, List.of(), former.leaseMillis(), former.levels());
+    }
+
+    static boolean areIn(Configuration configuration) {
+        return configuration.clusterId().equals(ClusterId.NONE)
+                && !configuration.members().isEmpty();
+    }
+
+    /** The first configuration of these members, whose stores are empty or have the configuration {@code stored}. */
+    static Configuration first(Configuration stored, List<Member> members) {
+        if (!areIn(stored)) {
+            return Configuration.bootstrap(members);
+        }
+        long ofMembers = ClusterId.of(members).value().getMostSignificantBits();
+        ClusterId cluster = new ClusterId(new UUID((ofMembers & ~VERSION_BITS) | VERSION, fingerprint(stored)));
+        return new Configuration(cluster, members, List.of(), stored.leaseMillis(), stored.levels());
+    }
+
+    /** Whether a cluster begins from the same backup as a server with this configuration, or both from none. */
+    static boolean haveSameBackup(Configuration stored, ClusterId cluster) {
+        boolean isRestored = (cluster.value().getMostSignificantBits() & VERSION_BITS) == VERSION;
+        return areIn(stored)
+                ? isRestored && cluster.value().getLeastSignificantBits() == fingerprint(stored)
+                : !isRestored;
+    }
+
+    private static long fingerprint(Configuration stored) {
+        return stored.members().get(0).incarnation().value().getLeastSignificantBits();
+    }
+}
