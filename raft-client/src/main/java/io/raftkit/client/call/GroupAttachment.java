@@ -71,6 +71,9 @@ public final class GroupAttachment {
     /** Why the last connection or attempt has ended; empty if one has succeeded since. Read on any thread. */
     private volatile String lastFailure = "";
 
+    /** The members that the server has named before the client had chosen its cluster. */
+    private @Nullable Frame earlyMembers;
+
     private boolean hasGivenUp;
     private Remedy remedy = Remedy.ANOTHER_SERVER;
     private long failedAt;
@@ -122,7 +125,9 @@ public final class GroupAttachment {
 
     /** Whether it is open, and of the client's cluster. A server without a cluster might yet join another one. */
     boolean isUsable() {
-        return isOpen() && cluster.equals(servers.cluster());
+        return isOpen()
+                && cluster.equals(servers.cluster())
+                && !servers.choice().isOpen();
     }
 
     boolean hasFailed() {
@@ -140,7 +145,9 @@ public final class GroupAttachment {
 
     /** Why it is not usable, unless that was long ago. */
     Optional<String> problem() {
-        if (isOpen()) {
+        if (isOpen() && servers.choice().isOpen() && !cluster.equals(ClusterId.NONE)) {
+            return Optional.of(server + ": it belongs to the cluster " + cluster + ", and too few others do");
+        } else if (isOpen()) {
             return isUsable() ? Optional.empty() : Optional.of(server + ": it has not joined the cluster yet");
         } else if (hasFailedWithin(servers.options().requestTimeout())) {
             return Optional.of(server + ": " + lastFailure);
@@ -190,7 +197,9 @@ public final class GroupAttachment {
 
     /** Requests for this server alone pass a full window: they find out why it is full. */
     private boolean mayWrite(CallQueue queue) {
-        return !queue.isEmpty() && (sentBytes < WINDOW_BYTES || queue.equals(waiting) || !isAtHost());
+        return !queue.isEmpty()
+                && !servers.choice().isWaiting()
+                && (sentBytes < WINDOW_BYTES || queue.equals(waiting) || !isAtHost());
     }
 
     private @Nullable RaftException objection(Call call, int maxFrameBytes) {
@@ -342,12 +351,25 @@ public final class GroupAttachment {
     /** Records the server's cluster, and ends the attachment if that is another one than the client's. */
     private boolean belongsTo(ClusterId named) {
         cluster = named;
-        boolean isAccepted = servers.accepts(named);
+        boolean isAccepted = servers.choice().accepts(server.id(), named);
         if (!isAccepted && host != null) {
             String reason = "it belongs to the cluster " + named + ", not to " + servers.cluster();
+            servers.log().warnOnce("group " + group() + " does not use " + server, reason);
             host.detach(this, Remedy.NEW_CLIENT, reason);
         }
         return isAccepted;
+    }
+
+    /** Goes on with all that has waited for the {@link ClusterChoice}. */
+    void choiceEnded() {
+        Frame members = earlyMembers;
+        earlyMembers = null;
+        if (isOpen && belongsTo(cluster)) {
+            write(waiting);
+            if (members != null && isOpen) {
+                received(members);
+            }
+        }
     }
 
     boolean isGreeted() {
@@ -364,6 +386,7 @@ public final class GroupAttachment {
         if (belongsTo(named)) {
             isOpen = true;
             lastFailure = "";
+            servers.choice().review();
             write(waiting);
             servers.router().opened();
         }
@@ -388,12 +411,15 @@ public final class GroupAttachment {
         } else if (frame.kind() == Kind.LEADER) {
             leader = frame.text();
             if (belongsTo(clusterIn(frame))) {
+                servers.choice().review();
                 servers.router().leaderReported(this);
             }
         } else if (frame.kind() == Kind.SERVERS) {
             if (isUsable()) {
                 servers.list().learn(MemberPorts.decode(frame), server, from.isLoopback());
                 servers.router().membersLearned();
+            } else if (servers.choice().isOpen()) {
+                earlyMembers = frame;
             }
         } else {
             boolean wasFull = sentBytes >= WINDOW_BYTES;
@@ -428,6 +454,7 @@ public final class GroupAttachment {
         boolean wasOpen = isOpen();
         host = null;
         attachment = 0;
+        earlyMembers = null;
         isOpen = false;
         leader = "";
         silentChecks = -1;
@@ -436,6 +463,7 @@ public final class GroupAttachment {
         lastFailure = reason;
         waiting.remove(call -> true).forEach(call -> call.failed(unreachable()));
         end(call -> true, call -> lost(call, reason));
+        servers.choice().review();
         servers.router().ended(this, wasOpen);
     }
 

@@ -32,6 +32,9 @@ final class Search {
     private Search() {}
 
     static Verdict conclude(Servers servers) {
+        if (servers.choice().isOpen()) {
+            return new Verdict(servers.choice().conflict(), false, false);
+        }
         ServerList list = servers.list();
         List<NodeId> denying = list.all().stream()
                 .filter(each -> each.needs(Remedy.NO_GROUP))

@@ -28,7 +28,7 @@ public final class Servers {
     private final Router router;
     private final Mailbox<Call> mailbox;
     private final Set<Runnable> onClose = ConcurrentHashMap.newKeySet();
-    private volatile ClusterId cluster = ClusterId.NONE;
+    private final ClusterChoice choice = new ClusterChoice(this);
 
     /** Why the group was closed; null while it is open. */
     private final AtomicReference<@Nullable String> end = new AtomicReference<>();
@@ -101,15 +101,11 @@ public final class Servers {
 
     /** The cluster that the client belongs to; {@code NONE} until it has been connected. */
     ClusterId cluster() {
-        return cluster;
+        return choice.chosen();
     }
 
-    /** Whether a server belongs to the client's cluster, or to none yet. The first server decides which one it is. */
-    boolean accepts(ClusterId named) {
-        if (cluster.equals(ClusterId.NONE)) {
-            cluster = named;
-        }
-        return named.equals(ClusterId.NONE) || named.equals(cluster);
+    ClusterChoice choice() {
+        return choice;
     }
 
     /** See {@link Connections#schedule}. */

@@ -1,0 +1,113 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.NodeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Decides which cluster a new client belongs to. After the first server has named one, the client asks the others. It
+ * takes the cluster of a majority, or the only one that was named in time. Otherwise it takes none, and its calls fail
+ * with the names of all. Used on the event loop.
+ */
+final class ClusterChoice {
+    /** How many checks of the router the choice waits for silent servers. */
+    private static final int MAX_CHECKS = 5;
+
+    private final Servers servers;
+
+    /** An answer still counts after its server has stopped: its restart must not decide for the other cluster. */
+    private final Map<NodeId, ClusterId> answers = new TreeMap<>();
+
+    private volatile ClusterId chosen = ClusterId.NONE;
+    private boolean hasAsked;
+    private boolean isWaiting;
+
+    ClusterChoice(Servers servers) {
+        this.servers = servers;
+    }
+
+    /** {@code NONE} until there is a choice. From any thread. */
+    ClusterId chosen() {
+        return chosen;
+    }
+
+    /** Whether clusters were named, and none is chosen. No server may get a call then. */
+    boolean isOpen() {
+        return chosen.equals(ClusterId.NONE) && !answers.isEmpty();
+    }
+
+    /** Whether further answers are awaited. */
+    boolean isWaiting() {
+        return isWaiting;
+    }
+
+    /** Takes the answer of a server, and returns false if another cluster is chosen. Call {@link #review} next. */
+    boolean accepts(NodeId server, ClusterId named) {
+        if (!chosen.equals(ClusterId.NONE)) {
+            return named.equals(ClusterId.NONE) || named.equals(chosen);
+        }
+        if (named.equals(ClusterId.NONE)) {
+            answers.remove(server);
+        } else {
+            answers.put(server, named);
+        }
+        return true;
+    }
+
+    /** Chooses if that is possible, after a server has answered or failed. */
+    void review() {
+        if (!isOpen() && !isWaiting) {
+            return;
+        }
+        List<GroupAttachment> all = servers.list().all();
+        if (!hasAsked) {
+            hasAsked = true;
+            isWaiting = true;
+            waitFor(MAX_CHECKS);
+            all.stream().filter(each -> !each.needs(Remedy.NO_GROUP)).forEach(GroupAttachment::connect);
+        }
+        Set<NodeId> asked = all.stream()
+                .filter(each -> !each.needs(Remedy.NO_GROUP))
+                .map(each -> each.server().id())
+                .collect(Collectors.toSet());
+        answers.keySet().retainAll(asked);
+        isWaiting &= all.stream().anyMatch(GroupAttachment::isConnecting);
+        Set<ClusterId> named = Set.copyOf(answers.values());
+        for (ClusterId each : named) {
+            if (2 * Collections.frequency(answers.values(), each) > asked.size() || (named.size() == 1 && !isWaiting)) {
+                chosen = each;
+                isWaiting = false;
+            }
+        }
+        if (!isWaiting) {
+            if (isOpen()) {
+                servers.log().warnOnce("group " + servers.group(), conflict());
+            }
+            all.forEach(GroupAttachment::choiceEnded);
+        }
+    }
+
+    private void waitFor(int checks) {
+        servers.schedule(Router.CHECK_INTERVAL, () -> {
+            if (isWaiting && checks > 1) {
+                waitFor(checks - 1);
+            } else if (isWaiting) {
+                isWaiting = false;
+                review();
+                servers.router().opened();
+            }
+        });
+    }
+
+    /** Why no cluster is chosen. */
+    String conflict() {
+        return "the servers belong to different clusters, " + answers + ", and none has a majority of them: list only"
+                + " the servers of the right one (docs/MEMBERS.md)";
+    }
+}
