@@ -154,6 +154,12 @@ public final class GroupBuilder {
         return this;
     }
 
+    /** See {@link RaftNodeBuilder#neverBootstrap}. */
+    public GroupBuilder neverBootstrap() {
+        node.neverBootstrap();
+        return this;
+    }
+
     /** See {@link RaftNodeBuilder#linger}. */
     public GroupBuilder linger(Duration value) {
         node.linger(value);

@@ -12,6 +12,7 @@ import io.raftkit.model.Suffrage;
 import io.raftkit.runtime.NodePorts;
 import io.raftkit.runtime.NodeRuntime;
 import io.raftkit.runtime.ThreadEventLoops;
+import io.raftkit.runtime.limits.NodeLimits;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.Listeners;
 import io.raftkit.runtime.node.NodeSettings;
@@ -61,6 +62,7 @@ public final class RaftNodeBuilder {
     private @Nullable EventLoops loops;
     private @Nullable RandomGenerator random;
     private boolean isNonBlocking;
+    private boolean neverBootstraps;
     private Duration linger = DEFAULT_LINGER;
     private Levels levels = new Levels(Levels.NEWEST, 0);
 
@@ -100,6 +102,15 @@ public final class RaftNodeBuilder {
         joinAs = suffrage;
         return id(self.id())
                 .members(Stream.concat(Stream.of(self), Stream.of(known)).toList());
+    }
+
+    /**
+     * Keeps this node from beginning an empty cluster: with empty stores, it waits until an existing cluster re-adds
+     * it. Set it on all nodes once the cluster has begun. It does not hold up a restore or a recovery.
+     */
+    public RaftNodeBuilder neverBootstrap() {
+        neverBootstraps = true;
+        return this;
     }
 
     /** The application, which applies commands and answers queries. To combine several, see {@link StateMachines}. */
@@ -256,8 +267,18 @@ public final class RaftNodeBuilder {
     NodeRuntime runtime(Hosting hosting) {
         NodeId self = required(id, "id");
         RandomGenerator source = random == null ? new SplittableRandom(new SecureRandom().nextLong()) : random;
-        NodeSettings settings =
-                new NodeSettings(group, self, members, joinAs, config, source, isNonBlocking, linger, levels);
+        NodeSettings settings = new NodeSettings(
+                group,
+                self,
+                members,
+                joinAs,
+                config,
+                source,
+                isNonBlocking,
+                linger,
+                levels,
+                NodeLimits.NONE,
+                neverBootstraps);
         ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
         if (isNonBlocking && application.isOnDisk()) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");

@@ -232,7 +232,12 @@ public sealed interface Effect {
      *
      * @param differences one for each member that differs; empty once all lists agree
      */
-    record MembersDiffer(List<String> differences) implements Effect {
+    record MembersDiffer(List<String> differences, boolean areOfBackups) implements Effect {
+        /** The differences are in the lists, not in the backups from which the members were restored. */
+        public MembersDiffer(List<String> differences) {
+            this(differences, false);
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.membersDiffer(this);

@@ -100,6 +100,14 @@ public sealed interface Input {
         }
     }
 
+    /** A server that belongs to a cluster has connected to this one, which belongs to none. */
+    record Called(NodeId peer) implements Input {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.onCalled(this);
+        }
+    }
+
     /**
      * The transport drops messages to a server because its send queue is full. The server may be slow or unreachable.
      */
@@ -168,6 +176,8 @@ public sealed interface Input {
         R onDisconnected(Disconnected input);
 
         R onHostChanged(HostChanged input);
+
+        R onCalled(Called input);
 
         R onCongested(Congested input);
 

@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * copies are lost. Two clusters could start if such a message counted. Each newcomer therefore sends a nonce, which
  * changes with its proposal, and the others repeat it. A proposal or an answer counts only if it repeats the receiver's
  * present nonce: then it was sent after the receiver's last change of proposal.
+ *
+ * <p>{@link Callers} describes a server that lists only itself, {@link RestoredMembers} those that begin from a backup.
  */
 final class Newcomer extends Role {
     /** The leader re-adds this server after a minute at the earliest, so it need not ask with every heartbeat. */
@@ -68,8 +68,9 @@ final class Newcomer extends Role {
     /** The times of a member's first and latest equal proposal. */
     private record Agreement(long since, long until) {}
 
-    /** How the lists of other members differ from this server's, as last reported. */
-    private final Map<NodeId, List<String>> differences = new TreeMap<>();
+    private final Disagreements disagreements;
+    private final Callers callers;
+    private final boolean mayFound;
 
     private @Nullable Configuration proposal;
 
@@ -89,11 +90,14 @@ final class Newcomer extends Role {
     /** Counted since this server detected that it has lost its data. */
     private int introductions;
 
-    private Newcomer(Server server, List<Endpoint> members, Message.@Nullable Join request) {
+    private Newcomer(Server server, List<Endpoint> members, Message.@Nullable Join request, Founding founding) {
         super(server);
         this.members =
                 members.stream().sorted(Comparator.comparing(Endpoint::id)).toList();
         this.request = request;
+        this.disagreements = new Disagreements(server, this.members);
+        this.callers = new Callers(server, founding.listening());
+        this.mayFound = founding.isAllowed();
         this.introduceAt = server.now();
         this.nonce = 1 + server.random.nextLong(Long.MAX_VALUE / 2);
         incarnations.put(server.self, server.incarnation);
@@ -101,7 +105,10 @@ final class Newcomer extends Role {
     }
 
     static Newcomer of(Server server, RecoveredState state) {
-        Newcomer newcomer = new Newcomer(server, state.members(), request(server, state));
+        Configuration stored = server.configuration();
+        Newcomer newcomer = RestoredMembers.areIn(stored) && stored.concerns(server.self)
+                ? new Newcomer(server, stored.endpoints(), null, Founding.AT_ONCE)
+                : new Newcomer(server, state.members(), request(server, state), state.founding());
         Incarnation former = state.log().former();
         if (former != null) {
             newcomer.lostData(former);
@@ -115,7 +122,7 @@ final class Newcomer extends Role {
     /** Whether the configuration of this server's snapshot has another incarnation of this server. */
     static boolean hasOtherIncarnation(Server server) {
         Incarnation known = known(server, server.configuration());
-        return !known.equals(Incarnation.UNKNOWN) && !known.equals(server.incarnation);
+        return server.isBootstrapped() && !known.equals(Incarnation.UNKNOWN) && !known.equals(server.incarnation);
     }
 
     private static Incarnation known(Server server, Configuration configuration) {
@@ -169,17 +176,14 @@ final class Newcomer extends Role {
      * delays no start: the member that starts last introduces itself at once, and is answered.
      */
     private long nextPause() {
-        boolean slowsDown = server.quietness.hasHost() && request == null && !hasLostData;
+        boolean slowsDown = server.quietness.hasHost() && request == null && !hasLostData && !callers.takeTime();
         pause = Math.max(server.heartbeatInterval(), slowsDown ? Math.min(2 * pause, server.electionTimeout()) : 0);
         return pause;
     }
 
     /** Sends a request to be re-added to each member in turn. The member forwards it to the leader. */
     private void askToReturn() {
-        List<NodeId> others = members.stream()
-                .map(Endpoint::id)
-                .filter(id -> !id.equals(server.self))
-                .toList();
+        List<NodeId> others = others();
         if (!others.isEmpty()) {
             Member self = self(server, members, Suffrage.LEARNER);
             int next = introductions / INTRODUCTIONS_PER_REQUEST % others.size();
@@ -188,7 +192,33 @@ final class Newcomer extends Role {
     }
 
     private void introduceToAll() {
-        members.stream().map(Endpoint::id).filter(id -> !id.equals(server.self)).forEach(this::introduceTo);
+        others().forEach(this::introduceTo);
+    }
+
+    private List<NodeId> others() {
+        return isAlone()
+                ? callers.recent()
+                : members.stream()
+                        .map(Endpoint::id)
+                        .filter(id -> !id.equals(server.self))
+                        .toList();
+    }
+
+    /** Whether this server would begin a cluster without any other. */
+    private boolean isAlone() {
+        return members.size() == 1 && request == null;
+    }
+
+    @Override
+    public Role onCalled(Input.Called called) {
+        calledBy(called.peer());
+        return this;
+    }
+
+    private void calledBy(NodeId peer) {
+        if (isAlone()) {
+            callers.add(peer);
+        }
     }
 
     /**
@@ -216,6 +246,7 @@ final class Newcomer extends Role {
      * has joined the cluster later, and would otherwise never learn it.
      */
     void heardFromLeader(NodeId from, Message.OfTerm message) {
+        calledBy(from);
         boolean isNamed = members.stream().anyMatch(member -> member.id().equals(from));
         if (message instanceof Message.AppendEntries && !isNamed) {
             introduceTo(from);
@@ -246,7 +277,10 @@ final class Newcomer extends Role {
             introduceTo(from);
         }
         if (isCurrent(message)) {
-            compare(from, message.members());
+            disagreements.compare(from, message.members());
+            if (!message.proposed().equals(ClusterId.NONE)) {
+                disagreements.compareBackups(from, message.proposed());
+            }
             proposals.put(from, message.members().equals(members) ? message.proposed() : ClusterId.NONE);
             if (message.members().isEmpty()
                     && proposal != null
@@ -270,36 +304,6 @@ final class Newcomer extends Role {
         if (!message.members().isEmpty() && message.echo() != nonce) {
             introduceTo(from, message.nonce());
         }
-    }
-
-    /** Reports when the differences from another member's list change or disappear. */
-    private void compare(NodeId from, List<Endpoint> theirs) {
-        List<String> found = theirs.isEmpty() ? List.of() : differences(from, theirs);
-        if (!found.equals(differences.getOrDefault(from, List.of()))) {
-            differences.put(from, found);
-            server.outbox.add(new Effect.MembersDiffer(
-                    differences.values().stream().flatMap(List::stream).toList()));
-        }
-    }
-
-    private List<String> differences(NodeId from, List<Endpoint> theirs) {
-        Map<NodeId, String> here = addresses(members);
-        Map<NodeId, String> there = addresses(theirs);
-        return Stream.of(here, there)
-                .flatMap(each -> each.keySet().stream())
-                .distinct()
-                .sorted()
-                .filter(id -> !Objects.equals(here.get(id), there.get(id)))
-                .map(id -> server.self + named(id, here.get(id)) + ", " + from + named(id, there.get(id)))
-                .toList();
-    }
-
-    private static Map<NodeId, String> addresses(List<Endpoint> of) {
-        return of.stream().collect(Collectors.toMap(Endpoint::id, Endpoint::address, (one, other) -> other));
-    }
-
-    private static String named(NodeId id, @Nullable String address) {
-        return address == null ? " does not list " + id : " lists " + id + "=" + address;
     }
 
     /**
@@ -332,12 +336,12 @@ final class Newcomer extends Role {
             }
             all.add(new Member(member.id(), member.address(), incarnation));
         }
-        return Configuration.bootstrap(all);
+        return RestoredMembers.first(server.configuration(), all);
     }
 
     private Role bootstrapIfAllAgree() {
         Configuration own = proposal;
-        if (own == null || !mayBootstrap()) {
+        if (own == null || !mayBootstrap() || callers.areAwaited()) {
             return this;
         }
         boolean allAgree = members.stream()
@@ -358,7 +362,11 @@ final class Newcomer extends Role {
     /** Starts the first election early: there is no leader that it could disturb. */
     private Role bootstrap(Configuration first) {
         server.bootstrap(first);
-        return new Follower(server, null, server.now() + server.random.nextLong(server.electionTimeout()));
+        if (server.log.lastIndex() > 1) {
+            server.continueAfterRecovery(server.log.lastIndex());
+        }
+        long delay = callers.takeTime() ? 0 : server.random.nextLong(server.electionTimeout());
+        return new Follower(server, null, server.now() + delay);
     }
 
     @Override
@@ -366,6 +374,14 @@ final class Newcomer extends Role {
         Configuration configuration = response.configuration();
         Incarnation known = known(server, configuration);
         boolean isLate = response.echo() != 0 && response.echo() != nonce;
+        calledBy(server.sender());
+        boolean isRestored = RestoredMembers.areIn(server.configuration());
+        if (isRestored
+                && (isLate
+                        || configuration.clusterId().equals(ClusterId.NONE)
+                        || !disagreements.compareBackups(server.sender(), configuration.clusterId()))) {
+            return this; // the snapshot of this server is not known to be part of that cluster's history
+        }
         if (!isLate && configuration.member(server.self).isEmpty()) {
             excludedFrom(configuration);
         }
@@ -376,7 +392,7 @@ final class Newcomer extends Role {
             lostData(known);
             return this;
         }
-        boolean isFirst = response.index() == 1;
+        boolean isFirst = response.index() == server.log.lastIndex() + 1;
         return isFirst && mayBootstrap() ? bootstrap(configuration) : admitted(configuration, response.index());
     }
 
@@ -414,7 +430,12 @@ final class Newcomer extends Role {
      */
     private boolean mayBootstrap() {
         boolean isBarred = isLossStored || (hasLostData && !server.quietness.hasHost());
-        return !isBarred && request == null && server.currentTerm() <= Server.FIRST_TERM;
+        boolean hasFoundCluster = isAlone() && (hasLostData || !foreign.equals(ClusterId.NONE));
+        return mayFound
+                && !isBarred
+                && !hasFoundCluster
+                && request == null
+                && server.currentTerm() <= server.log.last().term() + 1;
     }
 
     @Override

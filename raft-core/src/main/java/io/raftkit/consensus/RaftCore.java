@@ -143,7 +143,7 @@ public final class RaftCore {
      */
     private static void checkIdentity(Server server, RecoveredState state) {
         if (!server.isBootstrapped()) {
-            if (state.log().lastIndex() > 0) {
+            if (state.log().lastIndex() > 0 && !RestoredMembers.areIn(server.configuration())) {
                 throw new StorageException(server.self + ": the log holds " + server.log.lastIndex()
                         + " entries but no configuration: it is damaged. Give this server empty stores and"
                         + " re-add it as a learner");

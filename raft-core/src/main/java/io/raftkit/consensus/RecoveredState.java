@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param address where others reach this server, to be recorded by the leader; empty if that is not known
  * @param levels the levels that this server supports
  * @param beats those that this server's host receives
+ * @param founding when this server may begin a cluster
  */
 public record RecoveredState(
         RecoveredLog log,
@@ -27,9 +28,22 @@ public record RecoveredState(
         @Nullable Suffrage joinAs,
         String address,
         Levels levels,
-        HostBeats beats) {
+        HostBeats beats,
+        Founding founding) {
     public RecoveredState {
         members = List.copyOf(members);
+    }
+
+    /** The state of a server that may begin a cluster at once. */
+    public RecoveredState(
+            RecoveredLog log,
+            @Nullable Snapshot snapshot,
+            List<Endpoint> members,
+            @Nullable Suffrage joinAs,
+            String address,
+            Levels levels,
+            HostBeats beats) {
+        this(log, snapshot, members, joinAs, address, levels, beats, Founding.AT_ONCE);
     }
 
     /** The state of a server without a host. */

@@ -244,6 +244,11 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
     }
 
     @Override
+    public Role onCalled(Input.Called called) {
+        return this;
+    }
+
+    @Override
     public Role onHostChanged(Input.HostChanged changed) {
         return this;
     }

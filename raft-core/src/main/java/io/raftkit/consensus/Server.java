@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * back; the vote changes at most once a term.
  */
 final class Server {
-    /** The term of the entry that bootstraps a cluster. The first election begins the next term. */
-    static final long FIRST_TERM = 1;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final Configurations.At NONE =
@@ -342,10 +340,10 @@ final class Server {
         return Math.max(outbox.durableIndex(), snapshotIndex);
     }
 
-    /** Writes the first entry of a new cluster. It is the same at all members. */
+    /** Writes the first entry of a new cluster, which begins a term. It is the same at all members. */
     void bootstrap(Configuration first) {
-        hardState = new HardState(FIRST_TERM, null);
-        LogEntry entry = LogEntry.of(new LogId(FIRST_TERM, 1), EntryType.CONFIGURATION, 0, first.encode());
+        hardState = new HardState(log.last().term() + 1, null);
+        LogEntry entry = nextEntry(EntryType.CONFIGURATION, first.encode(), 0);
         append(hardState, Effect.Persist.NO_TRUNCATION, List.of(entry));
     }
 

@@ -77,8 +77,14 @@ public final class MemoryNetwork {
 
     private void deliver(Port from, NodeId to, Envelope envelope) {
         Port target = listening.get(to);
-        if (target != null && areConnected(from.id, to) && target.acceptsClusterOf(from)) {
+        if (target == null || !areConnected(from.id, to)) {
+            return;
+        }
+        if (target.acceptsClusterOf(from)) {
             target.receive(from.id, envelope);
+        } else {
+            target.deliver(receiver -> receiver.met(from.id, from.cluster));
+            from.deliver(receiver -> receiver.met(to, target.cluster));
         }
     }
 

@@ -13,7 +13,8 @@ import java.time.Duration;
  * @param withoutLeader the time since a leader was last known, or since the node was started; zero if one is known
  * @param reason what is wrong, such as {@code n1 has known no leader for 12 s: n2 and n3 are not connected}; empty if
  *     nothing is. A node that is ready may have a problem as well, such as a full disk or a {@link ReplicaDifference}
- * @param cause the first problem that {@code reason} names, for programs and metrics
+ * @param cause the first problem that {@code reason} names, for programs and metrics. Another cluster is named in the
+ *     reason, but is a {@link Risk} and no cause
  */
 public record NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader, String reason, Cause cause) {
 

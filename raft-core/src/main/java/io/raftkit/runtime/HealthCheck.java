@@ -44,6 +44,8 @@ final class HealthCheck {
     /** The time without a leader at which all members were first seen connected; null while one is not. */
     private volatile @Nullable Duration connectedAt;
 
+    private final OtherClusters otherClusters;
+
     @Inject
     HealthCheck(
             NodeSettings settings,
@@ -53,7 +55,9 @@ final class HealthCheck {
             Peers peers,
             ReplicaComparison comparison,
             SnapshotInstaller installer,
-            ServiceProbe probe) {
+            ServiceProbe probe,
+            OtherClusters otherClusters) {
+        this.otherClusters = otherClusters;
         this.settings = settings;
         this.lifecycle = lifecycle;
         this.availability = availability;
@@ -77,6 +81,8 @@ final class HealthCheck {
                 .map(ReplicaDifference::description)
                 .distinct()
                 .forEach(description -> problems.add(new Problem(Cause.REPLICAS_DIFFER, false, description)));
+        // No cause: a stranger must change no probe, and no decision that depends on the cause.
+        otherClusters.risk().ifPresent(risk -> problems.add(new Problem(Cause.NONE, false, risk.description())));
         return new NodeHealth(
                 true,
                 stalls.reads().isZero() && problems.stream().noneMatch(Problem::stopsReads),

@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
 import io.raftkit.runtime.checksum.ReplicaComparison;
@@ -40,6 +41,8 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     private final ServiceProbe probe;
     private final ClientAddresses clientAddresses;
 
+    private final OtherClusters otherClusters;
+
     @Inject
     MessageDispatcher(
             Peers peers,
@@ -53,7 +56,9 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             JoinRequests joins,
             ReplicaComparison comparison,
             ServiceProbe probe,
-            ClientAddresses clientAddresses) {
+            ClientAddresses clientAddresses,
+            OtherClusters otherClusters) {
+        this.otherClusters = otherClusters;
         this.peers = peers;
         this.lifecycle = lifecycle;
         this.inbox = inbox;
@@ -70,6 +75,9 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
 
     @Override
     public void receive(NodeId from, Envelope envelope) {
+        if (peers.isOfOtherClusterOrNone(envelope)) {
+            otherClusters.met(from, envelope.cluster());
+        }
         if (!peers.isOurs(envelope) || !lifecycle.isRunning()) {
             return;
         }
@@ -132,6 +140,14 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
                     .forEach(response -> peers.send(from, response));
         } else if (message instanceof Message.ReadIndex forwarded) {
             peers.send(from, new Message.ReadIndexResponse(forwarded.requests(), Message.ReadIndexResponse.REFUSED));
+        }
+    }
+
+    @Override
+    public void met(NodeId peer, ClusterId cluster) {
+        otherClusters.met(peer, cluster);
+        if (peers.cluster().equals(ClusterId.NONE) && !cluster.equals(ClusterId.NONE)) {
+            inbox.offer(new Input.Called(peer));
         }
     }
 

@@ -30,6 +30,8 @@ interface NodeComponent extends StartedNode {
 
     Peers peers();
 
+    OtherClusters otherClusters();
+
     ClientAddresses clientAddresses();
 
     Applier applier();

@@ -157,7 +157,8 @@ public final class NodeRuntime implements AutoCloseable {
                     settings.joinAs(),
                     ports.transport().isReachable(address) ? address : "",
                     settings.levels(),
-                    ports.hosting().watch().beats(settings.config()));
+                    ports.hosting().watch().beats(settings.config()),
+                    Listening.founding(settings, ports.transport()));
             RaftCore core = RaftCore.recover(
                     settings.self(),
                     configOfCore(),
@@ -178,6 +179,7 @@ public final class NodeRuntime implements AutoCloseable {
             wired.healthWatch().start();
             watch(wired, loops);
             node = wired;
+            Listening.await(settings, ports, wired.peers());
         } catch (RuntimeException | Error e) {
             close();
             Library.explain(e).filter(unused -> e instanceof Error).ifPresent(explanation -> {
@@ -195,6 +197,7 @@ public final class NodeRuntime implements AutoCloseable {
                         new Transport.Local(settings.group(), settings.endpoint(), incarnation),
                         wired.messageDispatcher());
         wired.peers().connect(recovered.configuration());
+        wired.otherClusters().start();
         wired.versionCheck().check(recovered.configuration());
         early.reporter().recovered(recovered);
         ports.hosting().watch().start(wired.messageDispatcher());

@@ -395,7 +395,11 @@ final class RaftLoop implements Effect.Visitor {
 
     @Override
     public void membersDiffer(Effect.MembersDiffer effect) {
-        reporter.membersDiffer(effect.differences());
+        if (effect.areOfBackups()) {
+            reporter.backupsDiffer(effect.differences());
+        } else {
+            reporter.membersDiffer(effect.differences());
+        }
     }
 
     @Override

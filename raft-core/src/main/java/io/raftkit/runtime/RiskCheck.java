@@ -18,8 +18,11 @@ final class RiskCheck {
     private final NodePorts ports;
     private final ReplicaComparison comparison;
 
+    private final OtherClusters otherClusters;
+
     @Inject
-    RiskCheck(Risks reported, NodePorts ports, ReplicaComparison comparison) {
+    RiskCheck(Risks reported, NodePorts ports, ReplicaComparison comparison, OtherClusters otherClusters) {
+        this.otherClusters = otherClusters;
         this.reported = reported;
         this.ports = ports;
         this.comparison = comparison;
@@ -28,6 +31,7 @@ final class RiskCheck {
     /** From any thread. */
     List<Risk> present() {
         List<Risk> risks = new ArrayList<>(reported.present());
+        otherClusters.risk().ifPresent(risks::add);
         List.of(
                         ports.log(),
                         ports.snapshots(),

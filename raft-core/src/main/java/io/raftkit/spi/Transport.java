@@ -6,6 +6,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -106,6 +107,15 @@ public interface Transport extends AutoCloseable {
         return Optional.empty();
     }
 
+    /**
+     * The longest time that running members need, from now on, to try to connect to this server. A node with empty
+     * stores that lists only itself listens that long for its former cluster before it begins a new one. Empty, which
+     * is the default, for a transport without connections: the node then begins at once.
+     */
+    default Optional<Duration> redialTime() {
+        return Optional.empty();
+    }
+
     /** Stops listening, closes all connections, and waits until the last delivery has returned. */
     @Override
     void close();
@@ -121,6 +131,12 @@ public interface Transport extends AutoCloseable {
          * come for a running server, more than once, or not at all.
          */
         default void disconnected(NodeId peer) {}
+
+        /**
+         * A server of this group has named its cluster, in a handshake or in a message that was refused for it. The
+         * node reports another cluster than its own as a risk.
+         */
+        default void met(NodeId peer, ClusterId cluster) {}
 
         /**
          * The queue for this server is full, and messages to it are dropped: a hint to send less. Called once until

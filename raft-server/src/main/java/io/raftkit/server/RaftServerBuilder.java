@@ -74,6 +74,11 @@ public final class RaftServerBuilder {
         return with(Settings.JOIN, List.of(known));
     }
 
+    /** See {@link RaftNodeBuilder#neverBootstrap}. On a host, no new group can begin then. */
+    public RaftServerBuilder neverBootstrap() {
+        return with(Settings.NEVER_BOOTSTRAP, true);
+    }
+
     /** The address at which the other nodes reach a node that joins. */
     public RaftServerBuilder address(String value) {
         return parsed(Settings.ADDRESS, value);

@@ -16,6 +16,7 @@ import io.raftkit.model.RequestId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
@@ -168,6 +169,11 @@ public final class CompatibleTransport implements Transport {
     }
 
     @Override
+    public Optional<Duration> redialTime() {
+        return transport.redialTime();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
     }
@@ -208,6 +214,11 @@ public final class CompatibleTransport implements Transport {
                 knowsHosts = true;
             }
             receiver.receive(from, envelope);
+        }
+
+        @Override
+        public void met(NodeId peer, ClusterId cluster) {
+            receiver.met(peer, cluster);
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -125,6 +126,11 @@ final class GroupTransport implements Transport {
     }
 
     @Override
+    public Optional<Duration> redialTime() {
+        return shared.redialTime();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
     }
@@ -175,6 +181,8 @@ final class GroupTransport implements Transport {
 
     void receive(NodeId from, Envelope envelope) {
         if (isOfOtherCluster(from, envelope.cluster())) {
+            boolean isGone = envelope.message() instanceof HostMessage.GroupGone;
+            deliver(node -> node.met(from, isGone ? ClusterId.NONE : envelope.cluster()));
             return;
         }
         if (envelope.message() instanceof HostMessage.GroupGone) {

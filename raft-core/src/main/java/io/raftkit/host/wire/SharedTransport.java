@@ -9,10 +9,12 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,6 +45,7 @@ public final class SharedTransport implements AutoCloseable {
 
     private volatile Transport.@Nullable Local local;
     private volatile @Nullable Throwable failure;
+    private volatile long startedAt;
 
     /** Receives what concerns the host as a whole. Called on any thread; must not block. */
     public interface Listener {
@@ -80,6 +83,7 @@ public final class SharedTransport implements AutoCloseable {
     public void start(Transport.Local host) {
         local = host;
         transport.start(host, new Dispatcher());
+        startedAt = raft.nanoTime();
         addresses.start(host.self());
     }
 
@@ -133,6 +137,13 @@ public final class SharedTransport implements AutoCloseable {
 
     Transport transport() {
         return transport;
+    }
+
+    /** The rest of the transport's redial time, because the other hosts connect once for all groups. */
+    Optional<Duration> redialTime() {
+        return transport
+                .redialTime()
+                .map(whole -> Duration.ofNanos(Math.max(0, whole.toNanos() - (raft.nanoTime() - startedAt))));
     }
 
     AddressBook addresses() {

@@ -194,6 +194,9 @@ public final class Availability {
         if (refused != null) {
             return settings + " may not join: " + refused;
         }
+        if (settings.joinAs() == null && settings.members().size() == 1) {
+            return settings + " is new, and begins a cluster unless a former one calls it within a few seconds";
+        }
         return settings.joinAs() == null
                 ? settings + " is new, and the first election waits until all of " + settings.members()
                         + " have been started"

@@ -85,6 +85,11 @@ public final class EventReporter {
         }
         if (settings.joinAs() != null) {
             info(LOG, "{} joins the cluster through {}", settings, settings.others());
+        } else if (settings.neverBootstraps() && status.lastIndex() == 0) {
+            String obstacle = "its log is empty, and with neverBootstrap it waits for an existing cluster. Check that"
+                    + " its disk is mounted; to begin a new cluster, start once without that setting";
+            availability.obstacleFound(obstacle);
+            LOG.warn("{} does not take part yet: {}", settings, obstacle);
         } else {
             info(
                     LOG,
@@ -129,6 +134,15 @@ public final class EventReporter {
                 settings,
                 expected);
         callListener(listener::identityLost);
+    }
+
+    /** Reports the members that were restored from another backup than this node, or from none. */
+    public void backupsDiffer(List<String> differences) {
+        String obstacle = String.join("; ", differences) + ". Restore one backup with the same members on each"
+                + " server or, to join a cluster that runs, start with an empty directory";
+        availability.obstacleFound(obstacle);
+        LOG.error("{} does not take part: {}", settings, obstacle);
+        callListener(() -> listener.membersDiffer(differences));
     }
 
     /** Reports how the first members that this node was given differ from those of others; empty if they agree. */

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param linger how long a batch of proposals may wait for further ones
  * @param levels the levels that this node supports
  * @param limits its part of the limits of its host
+ * @param neverBootstraps whether it begins no cluster with empty stores
  */
 public record NodeSettings(
         GroupId group,
@@ -36,7 +37,8 @@ public record NodeSettings(
         boolean isNonBlocking,
         Duration linger,
         Levels levels,
-        NodeLimits limits) {
+        NodeLimits limits,
+        boolean neverBootstraps) {
     public NodeSettings {
         members = List.copyOf(members);
         long named = members.stream().map(Endpoint::id).distinct().count();
@@ -51,7 +53,7 @@ public record NodeSettings(
         }
     }
 
-    /** The settings of a node without the limits of a host. */
+    /** The settings of a node that may begin a cluster, without the limits of a host. */
     public NodeSettings(
             GroupId group,
             NodeId self,
@@ -62,7 +64,7 @@ public record NodeSettings(
             boolean isNonBlocking,
             Duration linger,
             Levels levels) {
-        this(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, NodeLimits.NONE);
+        this(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, NodeLimits.NONE, false);
     }
 
     /** The settings of a node whose state machine may block, and that delays no requests. */
@@ -88,12 +90,14 @@ public record NodeSettings(
                 isNonBlocking,
                 linger,
                 levels,
-                limits);
+                limits,
+                neverBootstraps);
     }
 
     /** These settings, with the limits of a host. */
     public NodeSettings within(NodeLimits ofHost) {
-        return new NodeSettings(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, ofHost);
+        return new NodeSettings(
+                group, self, members, joinAs, config, random, isNonBlocking, linger, levels, ofHost, neverBootstraps);
     }
 
     /** The id and address of this node. */

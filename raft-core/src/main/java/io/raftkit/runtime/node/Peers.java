@@ -14,6 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
  * The other servers: tells the transport their addresses, addresses messages to them, and recognizes messages that
@@ -25,6 +27,7 @@ public final class Peers {
 
     private final Transport transport;
     private final NodeSettings settings;
+    private final CompletableFuture<Void> configured = new CompletableFuture<>();
 
     /** Servers that were members or were named, the latest last. Used on the raft loop once that runs. */
     private final Map<NodeId, Endpoint> known = new LinkedHashMap<>();
@@ -74,6 +77,16 @@ public final class Peers {
         return transport.maxPayloadBytes();
     }
 
+    /** The cluster of this node. From any thread. */
+    public ClusterId cluster() {
+        return cluster;
+    }
+
+    /** Completes with the first configuration. */
+    public CompletionStage<Void> configured() {
+        return configured;
+    }
+
     /** Sets the cluster of this node: from now on, messages from another one are ignored. */
     public void belongTo(ClusterId own) {
         cluster = own;
@@ -100,6 +113,7 @@ public final class Peers {
     public void reconfigured(Configuration next) {
         belongTo(next.clusterId());
         configuration = next;
+        configured.complete(null);
         List<Endpoint> endpoints = next.endpoints();
         endpoints.forEach(member -> known.remove(member.id()));
         transport.reconfigure(cluster, endpoints, List.copyOf(known.values()));
@@ -126,6 +140,11 @@ public final class Peers {
     /** Whether the server is in the configuration in force with this incarnation, as far as that is known. */
     public boolean isMember(NodeId id, Incarnation incarnation) {
         return configuration.isOf(id, incarnation);
+    }
+
+    /** Whether a message comes from this node's group, but does not name its cluster. */
+    public boolean isOfOtherClusterOrNone(Envelope envelope) {
+        return !envelope.cluster().equals(cluster) && envelope.group().equals(settings.group());
     }
 
     /** Whether a message comes from this node's group, and from its cluster or a server without a cluster yet. */

@@ -127,6 +127,11 @@ public final class ServerCommand implements Callable<Integer> {
                     + " possible. Default: ${DEFAULT-VALUE}.")
     private int newestFeatures = Levels.NEWEST;
 
+    @Option(
+            names = "--never-bootstrap",
+            description = "With an empty directory, wait for the existing cluster. Set it after the first start.")
+    private boolean neverBootstraps;
+
     @Mixin
     private TimingFlags timing = new TimingFlags();
 

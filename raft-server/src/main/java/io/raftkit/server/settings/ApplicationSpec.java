@@ -63,7 +63,14 @@ public record ApplicationSpec(
         Optional<Duration> linger = given.find(Settings.LINGER);
         Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);
         Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
+        boolean neverBootstraps = !given.get(Settings.IN_MEMORY) && given.get(Settings.NEVER_BOOTSTRAP);
+        if (neverBootstraps) {
+            given.node().neverBootstrap();
+        }
         Consumer<GroupBuilder> defaults = group -> {
+            if (neverBootstraps) {
+                group.neverBootstrap();
+            }
             linger.ifPresent(group::linger);
             features.ifPresent(group::newestFeatures);
             version.ifPresent(group::applicationVersion);

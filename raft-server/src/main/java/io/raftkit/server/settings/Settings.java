@@ -56,6 +56,8 @@ public final class Settings {
             "joins the running cluster of these members");
     public static final Setting<Suffrage> JOIN_AS =
             named(Setting.of("joinAs", Suffrage.class).orElse(Suffrage.LEARNER), "an observer never becomes a voter");
+    public static final Setting<Boolean> NEVER_BOOTSTRAP =
+            flag("neverBootstrap", "never begins an empty cluster; set it after the first start");
     public static final Setting<HostPort> ADDRESS =
             named(text("address").as(Addresses::parse), "host:port of a node that joins");
     public static final Setting<HostPort> LISTEN =

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,11 @@ final class CuttableTransport implements Transport {
     }
 
     @Override
+    public Optional<Duration> redialTime() {
+        return transport.redialTime();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
     }
@@ -116,6 +122,13 @@ final class CuttableTransport implements Transport {
         public void receive(NodeId from, Envelope envelope) {
             if (reaches(from)) {
                 receiver.receive(from, envelope);
+            }
+        }
+
+        @Override
+        public void met(NodeId peer, ClusterId cluster) {
+            if (reaches(peer)) {
+                receiver.met(peer, cluster);
             }
         }
 

@@ -152,6 +152,9 @@ final class Acceptor extends ChannelInitializer<Channel> {
     HelloResponse respond(Hello hello) {
         Membership membership = context.membership().get();
         HelloResponse response = membership.respond(hello);
+        if (hello.group().equals(membership.local().group()) && hello.to().equals(membership.self())) {
+            context.receiver().met(hello.from().id(), hello.cluster());
+        }
         return response instanceof Refused
                 ? response
                 : conflict(hello, membership).<HelloResponse>map(Refused::new).orElse(response);

@@ -36,6 +36,7 @@ final class DialerHandshake extends Handshake {
     void received(ChannelHandlerContext ctx, Bytes frame) throws MalformedMessageException {
         HelloResponse response = HandshakeCodec.decodeResponse(frame);
         if (response instanceof HelloResponse.Refused refused) {
+            Membership.clusterIn(refused).ifPresent(theirs -> context.receiver().met(connection.id(), theirs));
             fail(ctx, "it refuses the connection: " + refused.reason());
         } else if (response instanceof Welcome welcome) {
             Optional<String> objection = connection.objection(welcome);

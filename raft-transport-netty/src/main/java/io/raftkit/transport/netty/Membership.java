@@ -13,6 +13,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,10 @@ record Membership(
 
     /** The protocol versions that this code speaks. */
     static final Versions VERSIONS = new Versions(1, BULK_CONNECTIONS);
+
+    /** All releases refuse another cluster with these words, so they are part of the protocol. */
+    private static final Pattern OTHER_CLUSTER =
+            Pattern.compile(" belongs to cluster (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}), not ");
 
     Membership(Local local, ClusterId cluster, Map<NodeId, Endpoint> members, Map<NodeId, Endpoint> others) {
         this(local, cluster, members, others, VERSIONS);
@@ -134,6 +140,15 @@ record Membership(
             return Optional.of("this is " + self() + " itself");
         }
         return Optional.empty();
+    }
+
+    /** The cluster of a server that has refused this one because their clusters differ. */
+    static Optional<ClusterId> clusterIn(Refused refusal) {
+        return OTHER_CLUSTER
+                .matcher(refusal.reason())
+                .results()
+                .findFirst()
+                .map(found -> new ClusterId(UUID.fromString(found.group(1))));
     }
 
     NodeId self() {

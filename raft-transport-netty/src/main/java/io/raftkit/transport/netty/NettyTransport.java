@@ -10,6 +10,7 @@ import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Transport;
 import io.raftkit.transport.netty.wire.NettyLibrary;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -174,6 +175,11 @@ public final class NettyTransport implements Transport {
     @Override
     public Optional<Instant> certificateExpiry() {
         return Optional.ofNullable(running).flatMap(RunningTransport::certificateExpiry);
+    }
+
+    @Override
+    public Optional<Duration> redialTime() {
+        return Optional.of(options.maxReconnectDelay());
     }
 
     @Override

@@ -304,8 +304,10 @@ final class PeerConnection {
     private void attemptFailed(Channel opened, String subject, Throwable cause) {
         if (Library.isLinkageError(cause)) {
             context.log().error(subject, cause);
-        } else {
+        } else if (isKeptOpen || isBulk || !context.membership().get().others().containsKey(id)) {
             logFailure(subject, reason(cause));
+        } else {
+            context.log().debug(subject + ": " + reason(cause)); // a former member need not run
         }
         close(opened);
         ended(opened);

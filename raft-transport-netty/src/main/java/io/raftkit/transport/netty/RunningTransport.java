@@ -97,6 +97,13 @@ final class RunningTransport {
             }
 
             @Override
+            public void met(NodeId peer, ClusterId cluster) {
+                if (!closed) {
+                    receiver.met(peer, cluster);
+                }
+            }
+
+            @Override
             public void disconnected(NodeId peer) {
                 if (!closed) {
                     receiver.disconnected(peer);
