@@ -160,6 +160,12 @@ public final class GroupBuilder {
         return this;
     }
 
+    /** See {@link RaftNodeBuilder#outvoteReplicas}. */
+    public GroupBuilder outvoteReplicas(boolean value) {
+        node.outvoteReplicas(value);
+        return this;
+    }
+
     /** See {@link RaftNodeBuilder#newestFeatures}. */
     public GroupBuilder newestFeatures(int value) {
         node.newestFeatures(value);

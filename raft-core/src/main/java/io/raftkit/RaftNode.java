@@ -275,6 +275,27 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
+     * Replaces this node's state by a snapshot of another member: of the majority, if that has {@linkplain
+     * RaftNodeBuilder#outvoteReplicas outvoted} it. The node keeps its log, term and vote, and applies no commands
+     * meanwhile. A call during a rebuild waits for that one.
+     *
+     * <p>The future completes with the snapshot's last index once the new state is durable. It fails with {@code
+     * UnreachableException} if no member gives a snapshot, and with {@code StorageException} if that cannot be stored;
+     * the state is then unchanged.
+     */
+    public CompletableFuture<Long> rebuildState() {
+        return requests.rebuildState();
+    }
+
+    /**
+     * Declares this node's state right although it was reported to differ, and so lets it spread to other members. A
+     * later difference is reported again. The future completes with the last applied index once that is durable.
+     */
+    public CompletableFuture<Long> acceptState() {
+        return requests.acceptState();
+    }
+
+    /**
      * One consistent view of this node. After it has failed or was closed, it is not the leader and knows none.
      *
      * @throws IllegalStateException if it was never started

@@ -12,6 +12,7 @@ import io.raftkit.model.Suffrage;
 import io.raftkit.runtime.NodePorts;
 import io.raftkit.runtime.NodeRuntime;
 import io.raftkit.runtime.ThreadEventLoops;
+import io.raftkit.runtime.limits.NodeLimits;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.Listeners;
 import io.raftkit.runtime.node.NodeSettings;
@@ -61,6 +62,7 @@ public final class RaftNodeBuilder {
     private @Nullable EventLoops loops;
     private @Nullable RandomGenerator random;
     private boolean isNonBlocking;
+    private boolean outvotesReplicas = true;
     private Duration linger = DEFAULT_LINGER;
     private Levels levels = new Levels(Levels.NEWEST, 0);
 
@@ -230,6 +232,16 @@ public final class RaftNodeBuilder {
         return this;
     }
 
+    /**
+     * Whether a majority of the voters can outvote this node if its {@linkplain RaftConfig#compareReplicas results
+     * differ} from theirs; default true. It is then not ready, hands over its leadership and gives no snapshot or
+     * backup, until {@link RaftNode#rebuildState} or {@link RaftNode#acceptState}. With false, that is only reported.
+     */
+    public RaftNodeBuilder outvoteReplicas(boolean value) {
+        outvotesReplicas = value;
+        return this;
+    }
+
     /** The random numbers for election timeouts; default seeded by the system. */
     public RaftNodeBuilder random(RandomGenerator value) {
         random = value;
@@ -256,8 +268,18 @@ public final class RaftNodeBuilder {
     NodeRuntime runtime(Hosting hosting) {
         NodeId self = required(id, "id");
         RandomGenerator source = random == null ? new SplittableRandom(new SecureRandom().nextLong()) : random;
-        NodeSettings settings =
-                new NodeSettings(group, self, members, joinAs, config, source, isNonBlocking, linger, levels);
+        NodeSettings settings = new NodeSettings(
+                group,
+                self,
+                members,
+                joinAs,
+                config,
+                source,
+                isNonBlocking,
+                linger,
+                levels,
+                outvotesReplicas && config.compareReplicas(),
+                NodeLimits.NONE);
         ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
         if (isNonBlocking && application.isOnDisk()) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");

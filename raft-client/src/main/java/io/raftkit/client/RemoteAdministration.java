@@ -92,12 +92,33 @@ public final class RemoteAdministration implements Administration {
      */
     public CompletableFuture<Long> readmit(NodeId member) {
         Frame request = Requests.of(Operation.READMIT_MEMBER, member.value(), 0, Bytes.EMPTY);
-        return calls.asChange(leadersStatus()
-                .thenCompose(status -> askOnce(status.id(), request, Frame::value)
-                        .exceptionallyCompose(failure -> failedFuture(
-                                Failure.isOfEarlierRelease(failure)
-                                        ? Failure.needsUpgrade("node " + status.id())
-                                        : failure))));
+        return calls.asChange(leadersStatus().thenCompose(status -> askUpgraded(status.id(), request)));
+    }
+
+    /**
+     * Rebuilds a member's state from another one: see {@code RaftNode.rebuildState}. If that takes over two seconds,
+     * the future fails with {@code OutcomeUnknownException}; call this again to wait for the same rebuild.
+     */
+    public CompletableFuture<Long> rebuildState(NodeId member) {
+        return mend(Operation.REBUILD_STATE, member);
+    }
+
+    /** Declares a member's state right after a false alarm: see {@code RaftNode.acceptState}. */
+    public CompletableFuture<Long> acceptState(NodeId member) {
+        return mend(Operation.ACCEPT_STATE, member);
+    }
+
+    /** Any server refuses the request for a node that is no member. */
+    private CompletableFuture<Long> mend(Operation operation, NodeId member) {
+        Frame request = Requests.of(operation, member.value(), 0, Bytes.EMPTY);
+        return calls.asChange(status().thenCompose(
+                        any -> askUpgraded(any.configuration().concerns(member) ? member : any.id(), request)));
+    }
+
+    private CompletableFuture<Long> askUpgraded(NodeId server, Frame request) {
+        return askOnce(server, request, Frame::value)
+                .exceptionallyCompose(failure -> failedFuture(
+                        Failure.isOfEarlierRelease(failure) ? Failure.needsUpgrade("node " + server) : failure));
     }
 
     /** For a server before 0.4.0, the same rule runs here, and the whole configuration is sent. */

@@ -23,6 +23,7 @@ import io.raftkit.codec.v1.RequestChecksumsV1;
 import io.raftkit.codec.v1.RequestPreVoteV1;
 import io.raftkit.codec.v1.RequestVoteV1;
 import io.raftkit.codec.v1.SnapshotPieceV1;
+import io.raftkit.codec.v1.StateOfferV1;
 import io.raftkit.codec.v1.TimeoutNowV1;
 import io.raftkit.codec.v1.VoteResponseV1;
 import io.raftkit.consensus.HostMessage;
@@ -74,6 +75,10 @@ final class MessageDecoder {
             case REMOVED -> removed(envelope.getRemoved());
             case REQUEST_CHECKSUMS -> requestChecksums(envelope.getRequestChecksums());
             case CHECKSUMS_RESPONSE -> checksumsResponse(envelope.getChecksumsResponse());
+            case REQUEST_STATE ->
+                new Message.RequestState(WireValues.notNegative(
+                        "min_index", envelope.getRequestState().getMinIndex()));
+            case STATE_OFFER -> stateOffer(envelope.getStateOffer());
             case CLIENT_ADDRESS ->
                 new Message.ClientAddress(envelope.getClientAddress().getAddress());
             case CLIENT_PORT ->
@@ -162,6 +167,10 @@ final class MessageDecoder {
                 term(message.getTerm()),
                 WireValues.snapshot(message.getSnapshot()),
                 WireValues.notNegative("first_index", message.getFirstIndex()));
+    }
+
+    private static Message stateOffer(StateOfferV1 message) {
+        return new Message.StateOffer(message.hasSnapshot() ? WireValues.snapshot(message.getSnapshot()) : null);
     }
 
     private static Message fetchSnapshot(FetchSnapshotV1 message) {

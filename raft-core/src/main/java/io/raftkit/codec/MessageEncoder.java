@@ -23,8 +23,10 @@ import io.raftkit.codec.v1.RemovedV1;
 import io.raftkit.codec.v1.ReplicaDifferenceV1;
 import io.raftkit.codec.v1.RequestChecksumsV1;
 import io.raftkit.codec.v1.RequestPreVoteV1;
+import io.raftkit.codec.v1.RequestStateV1;
 import io.raftkit.codec.v1.RequestVoteV1;
 import io.raftkit.codec.v1.SnapshotPieceV1;
+import io.raftkit.codec.v1.StateOfferV1;
 import io.raftkit.codec.v1.TimeoutNowV1;
 import io.raftkit.codec.v1.VoteResponseV1;
 import io.raftkit.consensus.HostMessage;
@@ -303,6 +305,22 @@ final class MessageEncoder implements Message.Visitor<MessageBody> {
             response.setDifference(difference(message.difference()));
         }
         return new MessageBody.Protobuf(EnvelopeV1.CHECKSUMS_RESPONSE_FIELD_NUMBER, response.build());
+    }
+
+    @Override
+    public MessageBody onRequestState(Message.RequestState message) {
+        return new MessageBody.Protobuf(
+                EnvelopeV1.REQUEST_STATE_FIELD_NUMBER,
+                RequestStateV1.newBuilder().setMinIndex(message.minIndex()).build());
+    }
+
+    @Override
+    public MessageBody onStateOffer(Message.StateOffer message) {
+        StateOfferV1.Builder offer = StateOfferV1.newBuilder();
+        if (message.snapshot() != null) {
+            offer.setSnapshot(WireValues.snapshot(message.snapshot()));
+        }
+        return new MessageBody.Protobuf(EnvelopeV1.STATE_OFFER_FIELD_NUMBER, offer.build());
     }
 
     @Override

@@ -86,7 +86,8 @@ final class LeadershipTransfer {
             fail(
                     requested.request(),
                     Effect.Failure.UNREACHABLE,
-                    target + " still restores a snapshot or applies old entries: try again when it has caught up");
+                    target + " still restores a snapshot or applies old entries: try again when it has caught up."
+                            + " If its health says that its state is outvoted or damaged, mend that first");
         } else {
             begin(target, requested.request());
         }

@@ -39,6 +39,8 @@ public sealed interface Message
                 Message.Removed,
                 Message.RequestChecksums,
                 Message.ChecksumsResponse,
+                Message.RequestState,
+                Message.StateOffer,
                 Message.ClientAddress {
     /** Calls the visitor's method for this kind of message. */
     <R> R accept(Visitor<R> visitor);
@@ -484,10 +486,10 @@ public sealed interface Message
     }
 
     /**
-     * The leader asks a follower for checksums of the results and events of entries. Sent only to servers that support
-     * {@link Levels#REVISED_RULES}.
+     * Asks for checksums of the results and events of entries: the leader asks its followers, and a member that it has
+     * named asks the voters. Sent only to servers that support {@link Levels#REVISED_RULES}.
      *
-     * @param firstIndex the first entry of a run
+     * @param firstIndex the first entry of a run; or {@code lastIndex}, for the checksum of its run up to it
      * @param lastIndex the last entry; below {@code firstIndex} to ask for none
      * @param difference what the leader has found about the receiver, until the receiver has confirmed it
      */
@@ -528,6 +530,31 @@ public sealed interface Message
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.onChecksumsResponse(this);
+        }
+    }
+
+    /**
+     * Asks a member for a snapshot that replaces the sender's state, but not its log. A member whose own state is in
+     * doubt does not answer.
+     *
+     * @param minIndex an entry that the snapshot must contain; 0 asks only whether the member would give one
+     */
+    record RequestState(long minIndex) implements Message {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.onRequestState(this);
+        }
+    }
+
+    /**
+     * Response to {@link RequestState}.
+     *
+     * @param snapshot to be fetched by {@link FetchSnapshot}; null if none was asked for, or while it is being taken
+     */
+    record StateOffer(@Nullable Snapshot snapshot) implements Message {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.onStateOffer(this);
         }
     }
 
@@ -603,6 +630,16 @@ public sealed interface Message
         /** Throws by default, for visitors that are older than the message. */
         default R onClientAddress(ClientAddress message) {
             throw new UnsupportedOperationException(getClass().getName() + " must implement onClientAddress");
+        }
+
+        /** Throws by default, for visitors that are older than the message. */
+        default R onRequestState(RequestState message) {
+            throw new UnsupportedOperationException(getClass().getName() + " must implement onRequestState");
+        }
+
+        /** Throws by default, like {@link #onRequestState}. */
+        default R onStateOffer(StateOffer message) {
+            throw new UnsupportedOperationException(getClass().getName() + " must implement onStateOffer");
         }
 
         /** Throws by default, for visitors that are older than hosts. */

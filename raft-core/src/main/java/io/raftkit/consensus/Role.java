@@ -334,6 +334,16 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
     }
 
     @Override
+    public final Role onRequestState(Message.RequestState message) {
+        return this;
+    }
+
+    @Override
+    public final Role onStateOffer(Message.StateOffer message) {
+        return this;
+    }
+
+    @Override
     public final Role onClientAddress(Message.ClientAddress message) {
         return this;
     }

@@ -47,6 +47,8 @@ public final class MemorySnapshotStore implements SnapshotStore {
 
     private Incarnation incarnation = Incarnation.UNKNOWN;
 
+    private volatile Bytes note = Bytes.EMPTY;
+
     private record Received(Snapshot announced, ByteArrayOutputStream state) {}
 
     private record Held(Snapshot snapshot, Bytes state, Incarnation incarnation) {
@@ -142,6 +144,16 @@ public final class MemorySnapshotStore implements SnapshotStore {
     @Override
     public synchronized Optional<Snapshot> incomplete() {
         return Optional.ofNullable(received).map(Received::announced);
+    }
+
+    @Override
+    public Bytes note() {
+        return note;
+    }
+
+    @Override
+    public void saveNote(Bytes note) {
+        this.note = note;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.state.StateTrust;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class HealthCheck {
     private record Problem(Cause cause, boolean stopsReads, String description) {}
 
     private final NodeSettings settings;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final Availability availability;
     private final Applier applier;
@@ -47,6 +49,7 @@ final class HealthCheck {
     @Inject
     HealthCheck(
             NodeSettings settings,
+            StateTrust trust,
             Lifecycle lifecycle,
             Availability availability,
             Applier applier,
@@ -55,6 +58,7 @@ final class HealthCheck {
             SnapshotInstaller installer,
             ServiceProbe probe) {
         this.settings = settings;
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.availability = availability;
         this.applier = applier;
@@ -73,7 +77,9 @@ final class HealthCheck {
         }
         Stalls stalls = probe.stalls(status);
         List<Problem> problems = problems(status, stalls, withoutLeader);
+        trust.consequences().ifPresent(text -> problems.add(new Problem(Cause.REPLICAS_DIFFER, true, text)));
         comparison.differences().stream()
+                .filter(each -> !trust.isOutvoted() || !each.node().equals(settings.self()))
                 .map(ReplicaDifference::description)
                 .distinct()
                 .forEach(description -> problems.add(new Problem(Cause.REPLICAS_DIFFER, false, description)));
@@ -175,7 +181,9 @@ final class HealthCheck {
             String what = "has waited " + text(stalls.state()) + " for a commit of its state: that disk hangs";
             problems.add(problem(Cause.STATE_DISK_HUNG, false, what));
         }
-        if (applier.isRestoring()) {
+        if (applier.isPaused()) {
+            problems.add(problem(Cause.RESTORING, true, "is rebuilding its state from another member's snapshot"));
+        } else if (applier.isRestoring()) {
             problems.add(problem(Cause.RESTORING, true, "is restoring a snapshot"));
         } else if (!stalls.applyLoop().isZero()) {
             String what = "has waited " + text(stalls.applyLoop())

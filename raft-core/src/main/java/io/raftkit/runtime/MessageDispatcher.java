@@ -5,6 +5,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
+import io.raftkit.runtime.apply.StateRebuild;
 import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.Inbox;
@@ -36,6 +37,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     private final SnapshotSender snapshotSender;
     private final SnapshotReceiver snapshotReceiver;
     private final JoinRequests joins;
+    private final StateRebuild rebuild;
     private final ReplicaComparison comparison;
     private final ServiceProbe probe;
     private final ClientAddresses clientAddresses;
@@ -51,6 +53,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             SnapshotSender snapshotSender,
             SnapshotReceiver snapshotReceiver,
             JoinRequests joins,
+            StateRebuild rebuild,
             ReplicaComparison comparison,
             ServiceProbe probe,
             ClientAddresses clientAddresses) {
@@ -63,6 +66,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
         this.snapshotSender = snapshotSender;
         this.snapshotReceiver = snapshotReceiver;
         this.joins = joins;
+        this.rebuild = rebuild;
         this.comparison = comparison;
         this.probe = probe;
         this.clientAddresses = clientAddresses;
@@ -102,6 +106,10 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             comparison.onRequest(from, request);
         } else if (message instanceof Message.ChecksumsResponse response) {
             comparison.onResponse(from, response);
+        } else if (message instanceof Message.RequestState request) {
+            rebuild.onRequest(from, request);
+        } else if (message instanceof Message.StateOffer offer) {
+            rebuild.onOffer(from, offer);
         } else if (message instanceof Message.ClientAddress address) {
             clientAddresses.received(from, address);
         } else {
@@ -119,6 +127,8 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
                 || message instanceof Message.FetchSnapshot
                 || message instanceof Message.RequestChecksums
                 || message instanceof Message.ChecksumsResponse
+                || message instanceof Message.RequestState
+                || message instanceof Message.StateOffer
                 || message instanceof Message.ClientAddress;
     }
 

@@ -7,6 +7,8 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.apply.StateRebuild;
+import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -16,6 +18,7 @@ import io.raftkit.runtime.request.StartedNode;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
+import io.raftkit.runtime.state.StateTrust;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -33,6 +36,10 @@ interface NodeComponent extends StartedNode {
     ClientAddresses clientAddresses();
 
     Applier applier();
+
+    StateRebuild rebuild();
+
+    ReplicaComparison comparison();
 
     Gauges gauges();
 
@@ -58,6 +65,16 @@ interface NodeComponent extends StartedNode {
         return applier().takeSnapshot();
     }
 
+    @Override
+    default void rebuildState(CompletableFuture<Long> answer) {
+        rebuild().request(answer);
+    }
+
+    @Override
+    default void acceptState(CompletableFuture<Long> answer) {
+        comparison().accept(answer);
+    }
+
     @Component.Factory
     interface Factory {
         NodeComponent create(
@@ -67,6 +84,7 @@ interface NodeComponent extends StartedNode {
                 @BindsInstance NodeLoops loops,
                 @BindsInstance RecoveredLog log,
                 @BindsInstance StateOwner owner,
+                @BindsInstance StateTrust trust,
                 @BindsInstance RaftCore core);
     }
 }

@@ -23,6 +23,7 @@ import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
@@ -47,6 +48,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final NodeSettings settings;
     private final NodePorts ports;
     private final EarlyParts early;
+    private final StateTrust trust;
     private final CommandLimit commandLimit;
     private final NodeMonitor monitor;
     private final ClientRequests requests;
@@ -73,6 +75,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.ports = ports;
         this.early = EarlyParts.create(
                 this.settings, ports.listener(), ports.loops(), ports.hosting().watch());
+        this.trust = new StateTrust(this.settings, ports.snapshots());
         this.commandLimit = new CommandLimit(settings.config().maxCommandBytes(), maxPayloadBytes);
         this.monitor = new NodeMonitor(this.settings, early, () -> node);
         CommandCheck check = new CommandCheck(this.settings, commandLimit, ports.application());
@@ -149,10 +152,12 @@ public final class NodeRuntime implements AutoCloseable {
             application.claim(settings.toString(), latest != null);
             isMachineClaimed = true;
             incarnation = log.incarnation();
+            Snapshot beginning = ReplicatedState.beginning(application, log, latest);
+            trust.recover(beginning == null ? 0 : beginning.index());
             String address = settings.endpoint().address();
             RecoveredState state = new RecoveredState(
                     log,
-                    ReplicatedState.beginning(application, log, latest),
+                    beginning,
                     settings.members(),
                     settings.joinAs(),
                     ports.transport().isReachable(address) ? address : "",
@@ -167,7 +172,8 @@ public final class NodeRuntime implements AutoCloseable {
 
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
-            NodeComponent wired = DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, core);
+            NodeComponent wired =
+                    DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, trust, core);
             early.lifecycle().onFailure(cause -> failed(wired, cause));
             early.diskPolicy()
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));

@@ -8,6 +8,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.ApplyLag;
+import io.raftkit.runtime.apply.StateRebuild;
 import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.GroupWatch;
@@ -26,6 +27,7 @@ import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.SessionExpiry;
 import io.raftkit.runtime.snapshot.SnapshotSender;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver.Stage;
 import jakarta.inject.Inject;
@@ -59,7 +61,9 @@ final class RaftLoop implements Effect.Visitor {
     private final SessionExpiry sessionExpiry;
     private final Gauges gauges;
     private final ServiceProbe probe;
+    private final StateRebuild rebuild;
     private final ReplicaComparison comparison;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventReporter reporter;
@@ -98,7 +102,9 @@ final class RaftLoop implements Effect.Visitor {
             SessionExpiry sessionExpiry,
             Gauges gauges,
             ServiceProbe probe,
+            StateRebuild rebuild,
             ReplicaComparison comparison,
+            StateTrust trust,
             Lifecycle lifecycle,
             Measurements measurements,
             EventReporter reporter,
@@ -122,7 +128,9 @@ final class RaftLoop implements Effect.Visitor {
         this.sessionExpiry = sessionExpiry;
         this.gauges = gauges;
         this.probe = probe;
+        this.rebuild = rebuild;
         this.comparison = comparison;
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.measurements = measurements;
         this.reporter = reporter;
@@ -155,6 +163,7 @@ final class RaftLoop implements Effect.Visitor {
             if (input instanceof Input.Tick) {
                 gauges.measure(core, raft.nanoTime());
                 comparison.tick(core, raft.nanoTime());
+                rebuild.mendDamage();
             }
             if (input instanceof Input.Receive received) {
                 acknowledged(received);
@@ -163,7 +172,7 @@ final class RaftLoop implements Effect.Visitor {
         applier.logIsDurableTo(core.durableIndex());
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
         status = withLastApplied(core.status(0));
-        core.setBehind(lag.update(status, raft.nanoTime()));
+        core.setBehind(lag.update(status, raft.nanoTime()) || trust.avoidsLeading());
         inbox.replicating(status.isLeader() && status.commitIndex() < status.lastIndex());
         watch.writing(core.isWriting());
         if (core.isQuiet()) {
@@ -382,6 +391,9 @@ final class RaftLoop implements Effect.Visitor {
         }
         if (!isSameLeader && changed.leader() != null) {
             probe.send();
+            if (!changed.isLeader()) {
+                trust.deniedTo(null);
+            }
         }
         lastChange = changed;
         sessionExpiry.roleChanged(changed);

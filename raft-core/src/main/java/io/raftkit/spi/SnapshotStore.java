@@ -124,6 +124,17 @@ public interface SnapshotStore extends AutoCloseable {
         return true;
     }
 
+    /** The last note that was {@linkplain #saveNote saved}; empty if there is none, which is the default. */
+    default Bytes note() throws IOException {
+        return Bytes.EMPTY;
+    }
+
+    /**
+     * Replaces the node's note on its state, atomically and as durably as a snapshot. The note has at most 64 KiB, and
+     * says that the other members have outvoted this one. By default, does nothing: a restart then forgets that.
+     */
+    default void saveNote(Bytes note) throws IOException {}
+
     /** Releases all resources. Snapshots that are being written are discarded. */
     @Override
     void close();

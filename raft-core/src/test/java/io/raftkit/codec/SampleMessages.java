@@ -125,6 +125,9 @@ final class SampleMessages {
         return List.of(
                 new Message.InstallSnapshot(3, large, MAX),
                 new Message.InstallSnapshot(0, empty, 0),
+                new Message.RequestState(MAX),
+                new Message.StateOffer(null),
+                new Message.StateOffer(large),
                 new Message.FetchSnapshot(large.id(), MAX - 5, Integer.MAX_VALUE),
                 new Message.FetchSnapshot(empty.id(), 0, 0),
                 new Message.SnapshotPiece(new SnapshotChunk(large.id(), MAX - 5, Bytes.utf8("chunk"))),

@@ -72,6 +72,8 @@ class DispatchTest {
             new Message.ReadIndexResponse(List.of(request("n1", "a")), 1),
             new Message.ClientAddress("host1:7100"),
             new HostMessage.GroupGone(),
+            new Message.RequestState(9),
+            new Message.StateOffer(null),
             new Message.RequestChecksums(1, 9, null),
             new Message.ChecksumsResponse(1, 9, Bytes.EMPTY, 0, null),
             new Message.FetchSnapshot(snapshot("9@1", 3).id(), 0, 0),

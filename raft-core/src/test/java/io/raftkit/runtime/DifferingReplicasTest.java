@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+/** The comparison alone: {@link OutvotedReplicaTest} has its consequences. */
 class DifferingReplicasTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
     private static final Duration SECONDS = Duration.ofSeconds(2);
@@ -85,6 +86,7 @@ class DifferingReplicasTest {
                 node -> settings.apply(node.members(
                                 IDS.stream().map(VirtualCluster::endpoint).toList())
                         .stateMachine(new Counter())
+                        .outvoteReplicas(false)
                         .transport(watched(cluster.network.transport(NodeId.of(id))))
                         .listener(new NodeListener() {
                             @Override

@@ -94,6 +94,10 @@ record OperationRows(AdministeredServers on) {
                                 .join()),
                 removeMember(N4).then(() -> !on.members().concerns(N4)),
                 removeMember(N4).refused(FailureCode.NO_MEMBER),
+                rebuild(N3).then(() -> on.node(3).health().isReady()),
+                rebuild(N4).refused(FailureCode.NO_MEMBER),
+                accept(N3),
+                accept(N4).refused(FailureCode.NO_MEMBER),
                 readmit(N4).refused(FailureCode.NO_MEMBER),
                 readmit(N3).refused(FailureCode.NOT_LOST),
                 readmit(N3)
@@ -197,6 +201,14 @@ record OperationRows(AdministeredServers on) {
 
     private Row removeMember(NodeId id) {
         return atNode(Operation.REMOVE_MEMBER, "DELETE /members/" + id, remote -> remote.removeMember(id));
+    }
+
+    private Row rebuild(NodeId id) {
+        return atNode(Operation.REBUILD_STATE, "POST /members/" + id + "/rebuild", remote -> remote.rebuildState(id));
+    }
+
+    private Row accept(NodeId id) {
+        return atNode(Operation.ACCEPT_STATE, "POST /members/" + id + "/accept", remote -> remote.acceptState(id));
     }
 
     private Row readmit(NodeId id) {

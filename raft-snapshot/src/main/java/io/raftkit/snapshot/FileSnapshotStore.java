@@ -3,6 +3,7 @@ package io.raftkit.snapshot;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
@@ -274,6 +275,16 @@ public final class FileSnapshotStore implements SnapshotStore {
             channel.close();
             throw e;
         }
+    }
+
+    @Override
+    public synchronized Bytes note() throws IOException {
+        return files.readNote();
+    }
+
+    @Override
+    public synchronized void saveNote(Bytes note) throws IOException {
+        files.writeNote(note);
     }
 
     /**

@@ -4,6 +4,7 @@ import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
@@ -34,6 +35,7 @@ final class SnapshotFiles {
     private static final String AGAIN = ".again";
     private static final Pattern RENAMED = Pattern.compile(COMPLETE.pattern() + Pattern.quote(AGAIN));
 
+    private static final String NOTE = "note.txt";
     private static final String FILES = ".files";
 
     /** A directory of linked files. The groups: the snapshot's file, and what follows if that is not complete. */
@@ -77,6 +79,21 @@ final class SnapshotFiles {
 
     boolean isMissing() {
         return Files.notExists(directory);
+    }
+
+    Bytes readNote() throws IOException {
+        Path file = directory.resolve(NOTE);
+        return Files.notExists(file) ? Bytes.EMPTY : Bytes.wrap(Files.readAllBytes(file));
+    }
+
+    /** An empty note needs no space. */
+    void writeNote(Bytes note) throws IOException {
+        if (note.isEmpty()) {
+            DurableFiles.delete(directory.resolve(NOTE));
+        } else {
+            prepare();
+            DurableFiles.write(directory.resolve(NOTE), note);
+        }
     }
 
     /** Locks the directory, which must exist. */

@@ -146,6 +146,16 @@ final class ClientAccess implements ClusterAccess {
         return isComplete(administration.readmit(id));
     }
 
+    @Override
+    public boolean rebuildState(NodeId id) throws IOException {
+        return isComplete(administration.rebuildState(id));
+    }
+
+    @Override
+    public void acceptState(NodeId id) throws IOException {
+        get(administration.acceptState(id));
+    }
+
     private static boolean isComplete(CompletableFuture<Long> change) throws IOException {
         try {
             get(change);

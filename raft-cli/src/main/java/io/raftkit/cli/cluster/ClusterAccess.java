@@ -29,6 +29,11 @@ public interface ClusterAccess extends AutoCloseable {
     /** Re-adds a member that has lost its data. Returns false if the change has not completed yet. */
     boolean readmit(NodeId id) throws IOException;
 
+    /** Rebuilds a member's state, or waits a while for that; returns whether it is complete. */
+    boolean rebuildState(NodeId id) throws IOException;
+
+    void acceptState(NodeId id) throws IOException;
+
     /** Transfers leadership to member {@code id}; null selects the most suitable one. */
     void transferLeadership(@Nullable NodeId id) throws IOException;
 

@@ -241,6 +241,25 @@ final class HttpAccess implements ClusterAccess {
         return isComplete(exchange("POST", "/members/" + id + "/readmit", ""));
     }
 
+    @Override
+    public boolean rebuildState(NodeId id) throws IOException {
+        return isComplete(mend(id, "rebuild"));
+    }
+
+    @Override
+    public void acceptState(NodeId id) throws IOException {
+        mend(id, "accept");
+    }
+
+    private HttpResponse<String> mend(NodeId id, String how) throws IOException {
+        try {
+            return exchange("POST", "/members/" + id + "/" + how, "");
+        } catch (Refusal e) {
+            boolean isUnknown = e.status == HttpURLConnection.HTTP_BAD_REQUEST && e.code == null;
+            throw isUnknown ? new IOException("upgrade " + server + " and node " + id + " to RaftKit 0.4.0 first") : e;
+        }
+    }
+
     private static boolean isComplete(HttpResponse<String> response) {
         return response.statusCode() != HttpURLConnection.HTTP_ACCEPTED;
     }

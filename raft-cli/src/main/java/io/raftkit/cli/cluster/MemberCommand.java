@@ -9,6 +9,7 @@ import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -102,6 +103,44 @@ public final class MemberCommand {
             }
         }
         to.done("node " + id + " is re-added");
+        return 0;
+    }
+
+    @Command(
+            name = "rebuild",
+            description = {
+                "Replaces the state of a running member by a snapshot of one that does not differ.",
+                "It keeps its log and its vote. Mend the cause of the difference first."
+            },
+            footer = {"", "Example: raftkit member rebuild 3"})
+    int rebuild(@Mixin Cluster in, @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+            throws IOException {
+        NodeId member = parsed(NodeId::of, id);
+        long begun = System.nanoTime();
+        try (ClusterAccess cluster = in.connect()) {
+            while (!cluster.rebuildState(member)) {
+                in.done("node " + id + " is rebuilding: " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun)
+                        + " s");
+            }
+        }
+        in.done("node " + id + " has rebuilt its state");
+        return 0;
+    }
+
+    @Command(
+            name = "accept",
+            description = {
+                "Declares the state of a member right, although it was reported to differ.",
+                "It may then lead, make backups, and send that state to the others."
+            },
+            footer = {"", "Example: raftkit member accept 3"})
+    int accept(@Mixin Cluster in, @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+            throws IOException {
+        NodeId member = parsed(NodeId::of, id);
+        try (ClusterAccess cluster = in.connect()) {
+            cluster.acceptState(member);
+        }
+        in.done("the state of node " + id + " counts as right");
         return 0;
     }
 

@@ -101,7 +101,7 @@ public record MemberChanges(
         return target == null ? administration.transferLeadership() : administration.transferLeadership(target);
     }
 
-    private static RaftException noMember(NodeId id) {
+    static RaftException noMember(NodeId id) {
         return FailureCode.NO_MEMBER.failure("node " + id + " is not a member");
     }
 

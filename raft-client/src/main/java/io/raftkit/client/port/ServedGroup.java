@@ -6,6 +6,7 @@ import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.client.admin.Operation;
+import io.raftkit.client.admin.StateRepairs;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.client.protocol.Failure;
@@ -251,6 +252,8 @@ final class ServedGroup {
             case ADD_MEMBER -> members.add(Member.joining(Endpoint.parse(argument), Suffrage.LEARNER));
             case REMOVE_MEMBER -> members.remove(NodeId.of(argument));
             case READMIT_MEMBER -> members.readmit(NodeId.of(argument));
+            case REBUILD_STATE -> new StateRepairs(node).rebuild(NodeId.of(argument));
+            case ACCEPT_STATE -> new StateRepairs(node).accept(NodeId.of(argument));
             case TRANSFER_LEADERSHIP ->
                 members.transfer(request.text().isEmpty() ? null : NodeId.of(request.text()))
                         .thenApply(done -> 0L);

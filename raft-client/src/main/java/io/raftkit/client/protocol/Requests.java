@@ -29,6 +29,8 @@ public final class Requests {
             new Form(Operation.ADD_MEMBER, Kind.MEMBERS, "ADD"),
             new Form(Operation.REMOVE_MEMBER, Kind.MEMBERS, "REMOVE"),
             new Form(Operation.READMIT_MEMBER, Kind.MEMBERS, "READMIT"),
+            new Form(Operation.REBUILD_STATE, Kind.MEMBERS, "REBUILD"),
+            new Form(Operation.ACCEPT_STATE, Kind.MEMBERS, "ACCEPT"),
             new Form(Operation.CREATE_GROUP, Kind.PLACE, "CREATE"),
             new Form(Operation.JOIN_GROUP, Kind.PLACE, "JOIN"),
             new Form(Operation.START_GROUP, Kind.PLACE, "START"),

@@ -30,6 +30,7 @@ import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.NodeObserver.Stage;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Applies committed entries to the state machine, in order and once each, on the apply loop. */
@@ -65,6 +67,7 @@ public final class Applier {
     private final PendingReads reads;
     private final SnapshotTaker snapshotTaker;
     private final StateCommitter committer;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventReporter reporter;
@@ -76,6 +79,7 @@ public final class Applier {
     private volatile long commitIndex;
     private volatile long lastApplied;
     private volatile boolean isRestoring;
+    private volatile boolean isPaused;
 
     // As of the last applied entry. The configuration is null until one is applied or restored.
     private @Nullable Configuration configuration;
@@ -108,6 +112,7 @@ public final class Applier {
             PendingReads reads,
             SnapshotTaker snapshotTaker,
             StateCommitter committer,
+            StateTrust trust,
             Lifecycle lifecycle,
             Measurements measurements,
             EventReporter reporter) {
@@ -126,6 +131,7 @@ public final class Applier {
         this.snapshotTaker = snapshotTaker;
         this.committer = committer;
         committer.connect(this::metadata, this::schedule);
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.measurements = measurements;
         this.reporter = reporter;
@@ -164,7 +170,7 @@ public final class Applier {
         long since = scheduledAt;
         isScheduled.set(false);
         long target = commitIndex;
-        if (lastApplied >= target || committer.isWaiting()) {
+        if (lastApplied >= target || isPaused || committer.isWaiting()) {
             return;
         }
         if (isHalfRestored) {
@@ -346,6 +352,37 @@ public final class Applier {
                 })));
     }
 
+    /** Whether no entries are applied, because the state is being rebuilt. From any thread. */
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Keeps the state from passing the snapshot that is to replace it. On the apply loop, as are the next three. */
+    void pause(boolean value) {
+        isPaused = value;
+        schedule();
+    }
+
+    /** Whether this node has the entries of a snapshot durably, and knows that they are committed. */
+    boolean isInLog(Snapshot snapshot) {
+        return snapshot.index() <= commitIndex && committer.isLogDurableTo(snapshot.index());
+    }
+
+    boolean isWritingSnapshot() {
+        return snapshotTaker.isWriting();
+    }
+
+    /** Restores a member's snapshot, even if it is no newer than the state, and reports whether that has succeeded. */
+    void rebuild(Snapshot snapshot, Consumer<Boolean> done) {
+        committer.whenIdle(() -> {
+            boolean isReplaced = snapshot.index() < lastApplied || replaceState(snapshot); // by the leader's later one
+            if (isReplaced) {
+                trust.replaced(lastApplied);
+            }
+            done.accept(isReplaced);
+        });
+    }
+
     private void restore(Snapshot snapshot) {
         committer.whenIdle(() -> {
             if (snapshot.index() <= lastApplied) {
@@ -364,7 +401,7 @@ public final class Applier {
      * one is restored later, when the core knows that it is committed: the state must never contain entries that are
      * not known to be committed.
      */
-    private void replaceState(Snapshot snapshot) {
+    private boolean replaceState(Snapshot snapshot) {
         isRestoring = true;
         try (InputStream source = snapshots.open(snapshot)) {
             isHalfRestored = true;
@@ -379,14 +416,16 @@ public final class Applier {
                 throw new StorageException(what + " cannot be restored: " + e, e);
             }
             schedule();
-            return;
+            return false;
         } finally {
             isRestoring = false;
         }
         isHalfRestored = false;
+        trust.restored(snapshot.index());
         snapshotTaker.restored(snapshot); // first: continuing may run a request for a snapshot
         continueAfter(snapshot);
         reporter.snapshotInstalled(snapshot);
+        return true;
     }
 
     private void continueAfter(Snapshot snapshot) {

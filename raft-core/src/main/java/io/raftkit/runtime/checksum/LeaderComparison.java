@@ -155,7 +155,7 @@ final class LeaderComparison {
     }
 
     /** The checksum of the response's run with this number; results of another application version may differ. */
-    private long checksum(ChecksumsResponse response, int run) {
+    long checksum(ChecksumsResponse response, int run) {
         boolean isComparable =
                 response.applicationVersion() == settings.levels().application() && run < response.runs();
         return isComparable ? response.checksum(run) : UNKNOWN;

@@ -5,6 +5,7 @@ import static io.raftkit.runtime.checksum.RunChecksums.RUN;
 import io.raftkit.consensus.Message.ChecksumsResponse;
 import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.consensus.RaftCore;
+import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
@@ -16,12 +17,15 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -33,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * Compares the {@link RunChecksums} of the members (ADR 0031): answers the leader, and lets a {@link LeaderComparison}
  * ask while this node leads. All of that runs on the apply loop, so that the checksums need no lock.
  *
- * <p>A node that was named keeps its difference until its state is replaced, and tells it to each later leader.
+ * <p>A node that was named tells that to each later leader, and holds a {@link Poll}. {@link StateTrust} has the
+ * consequences.
  */
 @NodeScope
 public final class ReplicaComparison {
@@ -51,6 +56,7 @@ public final class ReplicaComparison {
     private final RunChecksums checksums;
     private final Peers peers;
     private final EventReporter reporter;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final EventLoop apply;
     private final LeaderComparison asLeader;
@@ -62,9 +68,12 @@ public final class ReplicaComparison {
     private long roundAt;
 
     private volatile Map<NodeId, Reach> followers = Map.of();
-    private volatile @Nullable ReplicaDifference own;
+
     private volatile List<ReplicaDifference> ofFollowers = List.of();
     private volatile boolean hasFailed;
+
+    /** Null unless this node was named, and is not outvoted yet. */
+    private @Nullable Poll poll;
 
     @Inject
     ReplicaComparison(
@@ -72,12 +81,14 @@ public final class ReplicaComparison {
             RunChecksums checksums,
             Peers peers,
             EventReporter reporter,
+            StateTrust trust,
             Lifecycle lifecycle,
             NodeLoops loops) {
         this.settings = settings;
         this.checksums = checksums;
         this.peers = peers;
         this.reporter = reporter;
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.apply = loops.apply();
         this.asLeader = new LeaderComparison(settings, checksums, new Host());
@@ -87,7 +98,8 @@ public final class ReplicaComparison {
 
     /** The difference of this node and, while it leads, those of its followers. From any thread. */
     public List<ReplicaDifference> differences() {
-        return Stream.concat(Stream.ofNullable(own), ofFollowers.stream()).toList();
+        return Stream.concat(Stream.ofNullable(trust.difference()), ofFollowers.stream())
+                .toList();
     }
 
     /** Begins a round if one is due. On the raft loop, after each tick. */
@@ -128,8 +140,8 @@ public final class ReplicaComparison {
     public void onRequest(NodeId from, RequestChecksums request) {
         offer(() -> {
             ReplicaDifference told = request.difference();
-            if (told != null && own == null && told.node().equals(settings.self())) {
-                own = told;
+            if (told != null && trust.difference() == null && told.node().equals(settings.self())) {
+                named(told);
                 reporter.replicasDiffer(List.of(told));
             }
             peers.send(from, answer(request));
@@ -138,6 +150,7 @@ public final class ReplicaComparison {
 
     private ChecksumsResponse answer(RequestChecksums request) {
         int version = settings.levels().application();
+        ReplicaDifference own = trust.difference();
         long first = request.firstIndex();
         long last = request.lastIndex();
         if (own != null || last < first || !takesPart()) {
@@ -157,8 +170,56 @@ public final class ReplicaComparison {
     /** Takes a follower's response. From any thread. */
     public void onResponse(NodeId from, ChecksumsResponse response) {
         if (response.runs() <= MAX_RUNS) {
-            offer(() -> asLeader.onResponse(from, response));
+            offer(() -> {
+                Poll open = poll;
+                if (open != null && open.isAnsweredBy(response)) {
+                    count(open, from, response);
+                }
+                asLeader.onResponse(from, response);
+            });
         }
+    }
+
+    private void named(ReplicaDifference difference) {
+        trust.named(difference);
+        if (settings.mayBeOutvoted()) {
+            poll = new Poll(checksums, difference);
+            askVoters(poll);
+        }
+    }
+
+    private void askVoters(Poll open) {
+        if (open.equals(poll) && trust.difference() != null) {
+            RequestChecksums request = open.request();
+            peers.members().stream()
+                    .filter(id -> peers.features() >= Levels.REVISED_RULES && !open.hasAnswerOf(id))
+                    .forEach(id -> peers.send(id, request));
+            apply.schedule(roundNanos, () -> execute(() -> askVoters(open)));
+        }
+    }
+
+    private void count(Poll open, NodeId from, ChecksumsResponse response) {
+        open.add(from, asLeader.checksum(response, 0));
+        open.majority(peers.configuration()).ifPresent(majority -> {
+            poll = null;
+            trust.outvoted(majority);
+        });
+    }
+
+    /** See {@code RaftNode.acceptState}. Forgets the checksums, which would show the same difference. From any thread. */
+    public void accept(CompletableFuture<Long> answer) {
+        apply.execute(lifecycle.guard(() -> {
+            try {
+                if (trust.difference() != null) {
+                    trust.accept();
+                    restored(checksums.lastApplied());
+                    LOG.info("{}: an operator has accepted its state", settings);
+                }
+                answer.complete(checksums.lastApplied());
+            } catch (IOException | RuntimeException e) {
+                answer.completeExceptionally(new StorageException(settings + " cannot delete its mark: " + e, e));
+            }
+        }));
     }
 
     /** Notes that the connection to a server was lost. From any thread. */
@@ -171,7 +232,7 @@ public final class ReplicaComparison {
     /** The state is that after the entry at {@code index}, from a snapshot or from disk. On the apply loop. */
     public void restored(long index) {
         checksums.restored(index);
-        own = null;
+        poll = null;
     }
 
     private void offer(Runnable task) {
@@ -216,13 +277,13 @@ public final class ReplicaComparison {
 
         @Override
         public void found(List<ReplicaDifference> verdict) {
-            verdict.stream().filter(each -> each.node().equals(settings.self())).forEach(each -> own = each);
+            verdict.stream().filter(each -> each.node().equals(settings.self())).forEach(each -> named(each));
             reporter.replicasDiffer(verdict);
         }
 
         @Override
         public boolean differs() {
-            return own != null;
+            return trust.difference() != null;
         }
     }
 }

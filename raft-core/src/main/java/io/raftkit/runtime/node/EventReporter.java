@@ -187,7 +187,7 @@ public final class EventReporter {
     public void replicasDiffer(List<ReplicaDifference> differences) {
         LOG.error(
                 "{}: {}. The state machine is not deterministic, or the members run different code without declaring an"
-                        + " applicationVersion. All nodes go on: fix the cause, then replace the wrong one's data",
+                        + " applicationVersion. Fix the cause, then run 'raftkit member rebuild' for the wrong one",
                 settings,
                 differences.get(0).description());
         differences.forEach(difference -> callListener(() -> listener.replicaDiffers(difference)));

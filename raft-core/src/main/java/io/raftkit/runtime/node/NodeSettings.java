@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     raft loop
  * @param linger how long a batch of proposals may wait for further ones
  * @param levels the levels that this node supports
+ * @param mayBeOutvoted whether a difference from the majority has consequences, or is only reported
  * @param limits its part of the limits of its host
  */
 public record NodeSettings(
@@ -36,6 +37,7 @@ public record NodeSettings(
         boolean isNonBlocking,
         Duration linger,
         Levels levels,
+        boolean mayBeOutvoted,
         NodeLimits limits) {
     public NodeSettings {
         members = List.copyOf(members);
@@ -62,7 +64,7 @@ public record NodeSettings(
             boolean isNonBlocking,
             Duration linger,
             Levels levels) {
-        this(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, NodeLimits.NONE);
+        this(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, true, NodeLimits.NONE);
     }
 
     /** The settings of a node whose state machine may block, and that delays no requests. */
@@ -88,12 +90,14 @@ public record NodeSettings(
                 isNonBlocking,
                 linger,
                 levels,
+                mayBeOutvoted,
                 limits);
     }
 
     /** These settings, with the limits of a host. */
     public NodeSettings within(NodeLimits ofHost) {
-        return new NodeSettings(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, ofHost);
+        return new NodeSettings(
+                group, self, members, joinAs, config, random, isNonBlocking, linger, levels, mayBeOutvoted, ofHost);
     }
 
     /** The id and address of this node. */

@@ -54,6 +54,11 @@ public final class Peers {
                         .toList();
     }
 
+    /** The configuration in force. From any thread. */
+    public Configuration configuration() {
+        return configuration;
+    }
+
     /** The feature level of the configuration in force. From any thread. */
     public int features() {
         return configuration.levels().features();

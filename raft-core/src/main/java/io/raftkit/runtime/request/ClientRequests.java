@@ -2,6 +2,7 @@ package io.raftkit.runtime.request;
 
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.RaftException;
+import io.raftkit.error.StorageException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
@@ -22,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +127,14 @@ public final class ClientRequests {
         CompletableFuture<SnapshotStream> answer = new RequestFuture<>(this::isOwnThread);
         var unused = submit(started -> started.reads()
                         .read(null, false)
-                        .thenCompose(fresh -> snapshot())
-                        .thenApply(started.snapshotReader()::openAtLeast))
+                        .thenCompose(fresh -> {
+                            requireNotOutvoted(started);
+                            return snapshot();
+                        })
+                        .thenApply(taken -> {
+                            requireNotOutvoted(started);
+                            return started.snapshotReader().openAtLeast(taken);
+                        }))
                 .whenComplete((opened, failure) -> {
                     if (failure != null) {
                         answer.completeExceptionally(failure);
@@ -135,6 +143,33 @@ public final class ClientRequests {
                     }
                 });
         return answer;
+    }
+
+    private static void requireNotOutvoted(StartedNode started) {
+        started.trust().consequences().ifPresent(reason -> {
+            throw new StorageException("make the backup at another server: " + reason);
+        });
+    }
+
+    /** See {@code RaftNode.rebuildState}. */
+    public CompletableFuture<Long> rebuildState() {
+        return mend(StartedNode::rebuildState);
+    }
+
+    /** See {@code RaftNode.acceptState}. */
+    public CompletableFuture<Long> acceptState() {
+        return mend(StartedNode::acceptState);
+    }
+
+    private CompletableFuture<Long> mend(BiConsumer<StartedNode, CompletableFuture<Long>> request) {
+        return submit(Request.ADMINISTRATION, started -> {
+            CompletableFuture<Long> answer = new RequestFuture<>(this::isOwnThread);
+            Runnable fail = () -> answer.completeExceptionally(lifecycle.stopped());
+            onStop(fail);
+            var unused = answer.whenComplete((index, failure) -> forget(fail));
+            request.accept(started, answer);
+            return answer;
+        });
     }
 
     private static void discard(SnapshotStream cancelled) {

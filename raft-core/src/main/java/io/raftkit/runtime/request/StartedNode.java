@@ -6,6 +6,7 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.session.EventFeed;
 import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
+import io.raftkit.runtime.state.StateTrust;
 import java.util.concurrent.CompletableFuture;
 
 /** The parts of a started node that handle the requests of clients. */
@@ -22,6 +23,8 @@ public interface StartedNode {
 
     SnapshotReader snapshotReader();
 
+    StateTrust trust();
+
     NodeLoops loops();
 
     /** One consistent view of the node, taken after the latest step. */
@@ -29,4 +32,10 @@ public interface StartedNode {
 
     /** Takes a snapshot that contains all entries applied so far. */
     CompletableFuture<Snapshot> takeSnapshot();
+
+    /** See {@code RaftNode.rebuildState}. */
+    void rebuildState(CompletableFuture<Long> answer);
+
+    /** See {@code RaftNode.acceptState}. */
+    void acceptState(CompletableFuture<Long> answer);
 }

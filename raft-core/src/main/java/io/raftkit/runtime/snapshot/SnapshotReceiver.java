@@ -72,6 +72,22 @@ public final class SnapshotReceiver {
 
     private long deferredAt;
 
+    /** Gets the events of the present download; null if that is for the core. */
+    private @Nullable Rebuild rebuild;
+
+    /** Until then, the leader's last offer has precedence over a rebuild. */
+    private long leaderFirstUntil = Long.MIN_VALUE;
+
+    /** The events of a download that replaces only the state. Called on the bulk loop. */
+    public interface Rebuild {
+        /** A piece was stored, or the download waits for the permit. */
+        void progressed();
+
+        void received(Snapshot snapshot);
+
+        void failed(Exception cause);
+    }
+
     @Inject
     SnapshotReceiver(
             RecoveredLog log,
@@ -95,7 +111,49 @@ public final class SnapshotReceiver {
 
     /** Begins or continues to download a snapshot that the leader offers. */
     public void onOffer(Effect.FetchSnapshot effect) {
-        bulk.execute(lifecycle.guard(() -> fetch(effect)));
+        bulk.execute(lifecycle.guard(() -> {
+            rebuild = null;
+            leaderFirstUntil =
+                    bulk.nanoTime() + settings.config().electionTimeout().toNanos();
+            fetch(effect);
+        }));
+    }
+
+    /** Begins or continues to download a member's snapshot that contains {@code minIndex}, unknown to the core. */
+    public void onOffer(NodeId from, Snapshot snapshot, long minIndex, Rebuild listener) {
+        bulk.execute(lifecycle.guard(() -> {
+            if (bulk.nanoTime() < leaderFirstUntil) {
+                listener.progressed();
+                return;
+            }
+            if (!listener.equals(rebuild)) {
+                close();
+                received = null;
+                rebuild = listener;
+            }
+            if (received == null) {
+                fetch(new Effect.FetchSnapshot(from, new Message.InstallSnapshot(0, snapshot, minIndex + 1)));
+            }
+        }));
+    }
+
+    /** Ends the download of a rebuild, and then runs {@code next} on the bulk loop. */
+    public void cancel(Rebuild listener, Runnable next) {
+        bulk.execute(lifecycle.guard(() -> {
+            if (listener.equals(rebuild)) {
+                rebuild = null;
+                deferred = null;
+                permit.release();
+                close();
+            }
+            next.run();
+        }));
+    }
+
+    private void progressed() {
+        if (rebuild != null) {
+            rebuild.progressed();
+        }
     }
 
     private void fetch(Effect.FetchSnapshot effect) {
@@ -112,6 +170,7 @@ public final class SnapshotReceiver {
             close(); // a download that has stalled has lost the permit
             deferred = effect;
             deferredAt = bulk.nanoTime();
+            progressed();
             return;
         }
         try {
@@ -121,10 +180,16 @@ public final class SnapshotReceiver {
                 commit(current);
                 return;
             }
-            peers.send(
-                    effect.from(),
-                    new Message.InstallSnapshotResponse(
-                            offer.term(), current.snapshot().lastIncluded(), current.received(), false, incarnation));
+            if (rebuild == null) {
+                peers.send(
+                        effect.from(),
+                        new Message.InstallSnapshotResponse(
+                                offer.term(),
+                                current.snapshot().lastIncluded(),
+                                current.received(),
+                                false,
+                                incarnation));
+            }
             current.resume(bulk.nanoTime());
         } catch (IOException | RuntimeException e) {
             abort(offer.snapshot(), e);
@@ -151,7 +216,7 @@ public final class SnapshotReceiver {
         if (current != null && (current.snapshot().equals(wanted) || isUsable(current, offer))) {
             return current;
         }
-        if (current == null) {
+        if (current == null && rebuild == null) {
             wanted = store.incomplete()
                     .filter(partial -> isOfSameCluster(partial, offer.snapshot()) && isFollowedByLog(partial, offer))
                     .orElse(wanted);
@@ -210,6 +275,7 @@ public final class SnapshotReceiver {
                 current.heldBy(from, now);
             } else if (current.append(chunk, now)) {
                 permit.progress(current.pauseAfter(now));
+                progressed();
                 reporter.snapshotProgress(current.progress(from, now));
                 if (current.isComplete()) {
                     commit(current);
@@ -226,7 +292,11 @@ public final class SnapshotReceiver {
         permit.release();
         received = complete.snapshot();
         problem = null;
-        inbox.offer(new Input.SnapshotReceived(complete.leader(), complete.term(), complete.snapshot()));
+        if (rebuild == null) {
+            inbox.offer(new Input.SnapshotReceived(complete.leader(), complete.term(), complete.snapshot()));
+        } else {
+            rebuild.received(complete.snapshot());
+        }
     }
 
     private boolean isPaused() {
@@ -248,6 +318,9 @@ public final class SnapshotReceiver {
         failedAt = bulk.nanoTime();
         permit.release();
         close();
+        if (rebuild != null) {
+            rebuild.failed(cause);
+        }
     }
 
     /** Stops fetching. The store keeps the bytes received, to resume later. On the bulk loop, or after it has ended. */

@@ -15,6 +15,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SnapshotStore;
 import jakarta.inject.Inject;
@@ -88,6 +89,7 @@ public final class SnapshotSender {
     private final EventLoop bulk;
     private final NodeSettings settings;
     private final Peers peers;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final EventReporter reporter;
     private final RateLimiter limiter;
@@ -97,6 +99,7 @@ public final class SnapshotSender {
     /** When a snapshot may be requested again because the store has none to offer; never while one is taken. */
     private volatile long nextRequest = Long.MIN_VALUE;
 
+    private volatile boolean hasRequestFailed;
     private boolean isSendScheduled;
     private boolean isIdleCheckScheduled;
 
@@ -107,6 +110,7 @@ public final class SnapshotSender {
             NodeLoops loops,
             NodeSettings settings,
             Peers peers,
+            StateTrust trust,
             Lifecycle lifecycle,
             EventReporter reporter) {
         this.store = store;
@@ -114,6 +118,7 @@ public final class SnapshotSender {
         this.bulk = loops.bulk();
         this.settings = settings;
         this.peers = peers;
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.reporter = reporter;
         this.limiter = new RateLimiter(settings.config().snapshotSendBytesPerSecond());
@@ -134,6 +139,12 @@ public final class SnapshotSender {
             long silentNanos,
             LongSupplier firstIndex,
             LongFunction<CompletableFuture<Snapshot>> take) {
+        if (trust.isOutvoted()) {
+            if (silentNanos < electionTimeout) {
+                trust.deniedTo(effect.to());
+            }
+            return;
+        }
         onBulkLoop(() -> {
             long first = firstIndex.getAsLong(); // before latest(): the log is compacted only after a newer snapshot
             Optional<Snapshot> latest;
@@ -158,13 +169,34 @@ public final class SnapshotSender {
         });
     }
 
+    /** Answers a member that rebuilds its state, and takes a snapshot for it if needed. From any thread. */
+    public void offerState(NodeId to, long minIndex, LongFunction<CompletableFuture<Snapshot>> take) {
+        onBulkLoop(() -> {
+            try {
+                Snapshot latest = store.latest()
+                        .filter(found -> found.index() >= minIndex)
+                        .orElse(null);
+                if (latest == null) {
+                    request(minIndex, take);
+                }
+                if (latest != null || !hasRequestFailed) { // silence lets it ask another member
+                    recordActivity();
+                    peers.send(to, new Message.StateOffer(latest));
+                }
+            } catch (IOException | RuntimeException e) {
+                LOG.warn("{} cannot read the snapshot that {} requests", settings, to, e);
+            }
+        });
+    }
+
     /** Requests a snapshot, one at a time. If that fails, a later offer tries again. */
     private void request(long index, LongFunction<CompletableFuture<Snapshot>> take) {
         long now = bulk.nanoTime();
         if (now >= nextRequest) {
-            LOG.info("{} takes a snapshot for a new member: none in its store reaches entry {}", settings, index);
+            LOG.info("{} takes a snapshot for another member: none in its store reaches entry {}", settings, index);
             nextRequest = Long.MAX_VALUE;
             var unused = take.apply(index).whenComplete((taken, failure) -> {
+                hasRequestFailed = failure != null;
                 long ended = bulk.nanoTime();
                 long pause = failure == null ? 0 : PAUSE_AFTER_FAILURE * (ended - now);
                 nextRequest = Math.max(now + ACTIVE_TIMEOUTS * electionTimeout, ended + pause);
@@ -248,8 +280,10 @@ public final class SnapshotSender {
 
     /** Sends a piece of a snapshot to another node, or with a length of 0, answers whether this node has it. */
     public void onRequest(NodeId from, Message.FetchSnapshot request) {
-        recordActivity();
-        onBulkLoop(() -> serve(from, request));
+        if (!trust.isOutvoted()) {
+            recordActivity();
+            onBulkLoop(() -> serve(from, request));
+        }
     }
 
     private void serve(NodeId from, Message.FetchSnapshot request) {

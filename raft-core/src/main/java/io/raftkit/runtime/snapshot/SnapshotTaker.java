@@ -17,6 +17,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.state.Durability;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.spi.StateMachine;
@@ -56,6 +57,7 @@ public final class SnapshotTaker {
     private final NodeLoops loops;
     private final NodeSettings settings;
     private final Inbox inbox;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final EventReporter reporter;
     private final TrailingLog trailing;
@@ -105,6 +107,7 @@ public final class SnapshotTaker {
             NodeLoops loops,
             NodeSettings settings,
             Inbox inbox,
+            StateTrust trust,
             Lifecycle lifecycle,
             EventReporter reporter) {
         this.writer = writer;
@@ -117,6 +120,7 @@ public final class SnapshotTaker {
         this.loops = loops;
         this.settings = settings;
         this.inbox = inbox;
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.reporter = reporter;
         this.trailing = new TrailingLog(settings.config().trailingBytes());
@@ -206,8 +210,9 @@ public final class SnapshotTaker {
             next.add(answer);
             return;
         }
-        if (isReplacing) {
-            finish(new Result(null, new IllegalStateException("its state is being replaced")), List.of(answer));
+        String objection = isReplacing ? "its state is being replaced" : trust.objectionToSnapshot();
+        if (objection != null) {
+            finish(new Result(null, new IllegalStateException(objection)), List.of(answer));
             return;
         }
         Snapshot newest = last;
@@ -249,6 +254,10 @@ public final class SnapshotTaker {
 
     private void tryToBegin(Supplier<SnapshotMetadata> metadata, long keepAfter) {
         if (isWriting) {
+            return;
+        }
+        if (trust.objectionToSnapshot() != null) {
+            deferredKeepAfter = -1;
             return;
         }
         if (!acquirePermit(metadata)) {
@@ -376,6 +385,10 @@ public final class SnapshotTaker {
         List<CompletableFuture<Snapshot>> answers = List.copyOf(next);
         next.clear();
         answers.forEach(answer -> take(metadata, answer));
+    }
+
+    public boolean isWriting() {
+        return isWriting;
     }
 
     /** The state is being replaced, until {@link #restored}. */

@@ -161,7 +161,7 @@ public final class StateCommitter {
     }
 
     /** Whether the node's own log is durable up to an entry that was applied. From any thread. */
-    boolean isLogDurableTo(long index) {
+    public boolean isLogDurableTo(long index) {
         return index <= durableIndex;
     }
 

@@ -115,6 +115,14 @@ class QuietGroupsTest {
         RaftNode wrong = hosts.node("n2", "odd");
         assertThat(cluster.millisUntil(() -> wrong.health().cause() == NodeHealth.Cause.REPLICAS_DIFFER))
                 .isLessThan(20_000);
+        assertThat(cluster.millisUntil(() -> wrong.health().reason().contains("member rebuild n2 --group odd")))
+                .isLessThan(1_000);
+
+        hosts.result(wrong.rebuildState());
+        assertThat(hosts.result(wrong.query(Bytes.EMPTY)).toUtf8()).isEqualTo("a");
+        assertThat(cluster.millisUntil(() -> ALL.stream()
+                        .allMatch(id -> hosts.node(id, "odd").risks().isEmpty())))
+                .isLessThan(20_000);
     }
 
     @Test

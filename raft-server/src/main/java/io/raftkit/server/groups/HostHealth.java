@@ -40,7 +40,8 @@ public final class HostHealth {
             Cause.LOST_DATA,
             Cause.NOT_A_MEMBER,
             Cause.STATE_MACHINE_HUNG,
-            Cause.NO_QUORUM);
+            Cause.NO_QUORUM,
+            Cause.REPLICAS_DIFFER);
 
     private final HostView view;
     private final Duration electionTimeout;

@@ -35,6 +35,7 @@ public final class NodeRoutes {
             OtherServers others,
             RequestHandler next) {
         MemberRoutes members = new MemberRoutes(MemberChanges.at(node), () -> events.status(node), CHANGE_LIMIT);
+        RequestHandler changes = new StateRoutes(node, others, new LeaderRequests(node, others, members));
         return new ServerRoutes(
                 Map.of(
                         "/status",
@@ -42,7 +43,7 @@ public final class NodeRoutes {
                         "/metrics",
                         () -> meters.get().scrape()),
                 node::snapshot,
-                new BackupRoute(node.administration(), new LeaderRequests(node, others, members), backups),
+                new BackupRoute(node.administration(), changes, backups),
                 next);
     }
 }

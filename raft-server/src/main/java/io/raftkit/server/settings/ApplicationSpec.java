@@ -63,7 +63,9 @@ public record ApplicationSpec(
         Optional<Duration> linger = given.find(Settings.LINGER);
         Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);
         Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
+        Optional<Boolean> outvotes = given.find(Settings.OUTVOTE_REPLICAS);
         Consumer<GroupBuilder> defaults = group -> {
+            outvotes.ifPresent(group::outvoteReplicas);
             linger.ifPresent(group::linger);
             features.ifPresent(group::newestFeatures);
             version.ifPresent(group::applicationVersion);

@@ -83,6 +83,8 @@ public final class Settings {
     public static final Setting<Duration> LINGER =
             named(Setting.of("linger", Duration.class), "how long a leader waits to fill a batch");
 
+    public static final Setting<Boolean> OUTVOTE_REPLICAS =
+            named(Setting.of("outvoteReplicas", Boolean.class), "=false only reports that this replica differs");
     public static final Setting<Boolean> IN_MEMORY = flag("inMemory", "a single node that stores nothing");
     public static final Setting<Boolean> FOREIGN_FILES =
             flag("foreignFiles", "allows other programs' files in a new directory");

@@ -172,6 +172,8 @@ final class SampleMessages {
                 new Message.ChecksumsResponse(257, 512, Bytes.utf8("checksum"), 3, null),
                 new Message.ChecksumsResponse(1, 0, Bytes.EMPTY, 4, DIFFERENCE),
                 new Message.ClientAddress("[::1]:7100"),
+                new Message.RequestState(97),
+                new Message.StateOffer(null),
                 new HostMessage.Leading(334),
                 new HostMessage.MoveRequest(GroupId.of("orders-7"), new ClusterId(new UUID(1, 2)), 3, -1),
                 new HostMessage.MoveResponse(3, 4, new Incarnation(new UUID(5, 6)), 7, "refused"),

@@ -134,6 +134,17 @@ final class MessageFormatter implements Message.Visitor<String> {
     }
 
     @Override
+    public String onRequestState(Message.RequestState message) {
+        return "RequestState " + message.minIndex();
+    }
+
+    @Override
+    public String onStateOffer(Message.StateOffer message) {
+        return "StateOffer "
+                + (message.snapshot() == null ? "none" : message.snapshot().lastIncluded());
+    }
+
+    @Override
     public String onClientAddress(Message.ClientAddress message) {
         return "ClientAddress " + message.address();
     }

@@ -1,0 +1,44 @@
+package io.raftkit.client.admin;
+
+import io.raftkit.RaftNode;
+import io.raftkit.model.NodeId;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The rules for mending the state of a member, which only its own server can do. Each request completes with the index
+ * of the last entry in that state.
+ */
+public record StateRepairs(RaftNode node) {
+
+    /** Shorter than the time for which clients wait. */
+    private static final int ANSWER_SECONDS = 2;
+
+    /** Fails as {@link FailureCode#UNDER_WAY} if it takes long. A repeated request then waits for the same rebuild. */
+    public CompletableFuture<Long> rebuild(NodeId member) {
+        requireOwn(member);
+        return node.rebuildState()
+                .completeOnTimeout(0L, ANSWER_SECONDS, TimeUnit.SECONDS)
+                .thenApply(index -> {
+                    if (index == 0) {
+                        throw FailureCode.UNDER_WAY.failure(
+                                "the rebuild is not complete yet: repeat the request to wait");
+                    }
+                    return index;
+                });
+    }
+
+    public CompletableFuture<Long> accept(NodeId member) {
+        requireOwn(member);
+        return node.acceptState();
+    }
+
+    private void requireOwn(NodeId member) {
+        if (!member.equals(node.id())) {
+            throw node.status().configuration().concerns(member)
+                    ? FailureCode.NO_ADDRESS.failure("node " + node.id() + " does not know the HTTP address of "
+                            + member + ": send the request to that server, or to its client port")
+                    : MemberChanges.noMember(member);
+        }
+    }
+}

@@ -1,0 +1,269 @@
+package io.raftkit.runtime.apply;
+
+import io.raftkit.consensus.Message;
+import io.raftkit.error.OverloadedException;
+import io.raftkit.error.RaftException;
+import io.raftkit.error.StorageException;
+import io.raftkit.error.UnreachableException;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.node.Availability;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.snapshot.SnapshotReceiver;
+import io.raftkit.runtime.snapshot.SnapshotSender;
+import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replaces this node's state by another member's snapshot, on the apply loop. The core takes no part, so the node keeps
+ * its log, term and vote, and goes on replicating.
+ *
+ * <pre>
+ *   ask all sources    the first that answers is chosen; a leader hands over meanwhile
+ *   pause applying     the snapshot must contain the last applied entry, so the state never goes back
+ *   fetch and restore  a source that makes no progress is dropped, and the others are asked again
+ * </pre>
+ */
+@NodeScope
+public final class StateRebuild {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StateRebuild.class);
+
+    /** Election timeouts without progress, after which the source is dropped, or the rebuild fails if there is none. */
+    private static final int MAX_SILENT_TIMEOUTS = 6;
+
+    /** Election timeouts for which a leader waits until another voter has taken over. */
+    private static final int HANDOVER_TIMEOUTS = 3;
+
+    /** Election timeouts between two attempts to mend a damaged state. */
+    private static final int RETRY_TIMEOUTS = 20;
+
+    private static final int MAX_WAITING = 1_000;
+
+    private final NodeSettings settings;
+    private final StateTrust trust;
+    private final Applier applier;
+    private final SnapshotSender sender;
+    private final SnapshotReceiver receiver;
+    private final Peers peers;
+    private final Availability availability;
+    private final Lifecycle lifecycle;
+    private final EventLoop apply;
+    private final long electionTimeout;
+    private final List<CompletableFuture<Long>> waiting = new ArrayList<>();
+
+    private @Nullable Attempt attempt;
+    private volatile long nextMending = Long.MIN_VALUE;
+
+    @Inject
+    StateRebuild(
+            NodeSettings settings,
+            StateTrust trust,
+            Applier applier,
+            SnapshotSender sender,
+            SnapshotReceiver receiver,
+            Peers peers,
+            Availability availability,
+            Lifecycle lifecycle,
+            NodeLoops loops) {
+        this.settings = settings;
+        this.trust = trust;
+        this.applier = applier;
+        this.sender = sender;
+        this.receiver = receiver;
+        this.peers = peers;
+        this.availability = availability;
+        this.lifecycle = lifecycle;
+        this.apply = loops.apply();
+        this.electionTimeout = settings.config().electionTimeout().toNanos();
+    }
+
+    /** See {@code RaftNode.rebuildState}. From any thread. */
+    public void request(CompletableFuture<Long> answer) {
+        execute(() -> {
+            waiting.removeIf(CompletableFuture::isDone);
+            if (waiting.size() >= MAX_WAITING) {
+                answer.completeExceptionally(new OverloadedException(settings + " is already rebuilding its state"));
+            } else {
+                waiting.add(answer);
+                begin();
+            }
+        });
+    }
+
+    /** Begins a rebuild if the state is damaged. On the raft loop, after each tick. */
+    public void mendDamage() {
+        if (trust.damage() != null
+                && apply.nanoTime() >= nextMending
+                && !peers.members().isEmpty()) {
+            nextMending = Long.MAX_VALUE;
+            execute(this::begin);
+        }
+    }
+
+    private void begin() {
+        if (attempt == null) {
+            List<NodeId> majority =
+                    trust.majority().stream().filter(peers::isMember).toList();
+            trust.rebuilding(true);
+            attempt = new Attempt(majority.isEmpty() ? peers.members() : majority);
+            attempt.ask();
+        }
+    }
+
+    /** Takes the request of another member. From any thread. */
+    public void onRequest(NodeId from, Message.RequestState request) {
+        if (!trust.isBeyondDoubt() || applier.lastApplied() < Math.max(1, request.minIndex())) {
+            return;
+        }
+        if (request.minIndex() == 0) {
+            peers.send(from, new Message.StateOffer(null));
+        } else {
+            sender.offerState(from, request.minIndex(), applier::takeSnapshot);
+        }
+    }
+
+    /** Takes the answer of another member. From any thread. */
+    public void onOffer(NodeId from, Message.StateOffer offer) {
+        execute(() -> {
+            if (attempt != null) {
+                attempt.offered(from, offer.snapshot());
+            }
+        });
+    }
+
+    private void execute(Runnable task) {
+        apply.execute(lifecycle.guard(task));
+    }
+
+    private final class Attempt implements SnapshotReceiver.Rebuild {
+
+        private final List<NodeId> asked;
+        private final List<NodeId> sources;
+        private final long begunAt = apply.nanoTime();
+
+        private volatile long progressedAt = begunAt;
+        private @Nullable NodeId source;
+
+        /** The entry that the snapshot must contain; 0 until applying is paused. */
+        private long minIndex;
+
+        private boolean isAsking = true;
+        private boolean isReceived;
+
+        Attempt(List<NodeId> sources) {
+            this.asked = sources;
+            this.sources = new ArrayList<>(sources);
+        }
+
+        void ask() {
+            if (!isAsking) {
+                return;
+            }
+            if (apply.nanoTime() - progressedAt > MAX_SILENT_TIMEOUTS * electionTimeout) {
+                sources.removeIf(each -> source == null || each.equals(source));
+                source = null;
+                progressed();
+            }
+            if (sources.isEmpty()) {
+                giveUp(new UnreachableException(settings + " keeps its state: it got no snapshot from the members "
+                        + asked + ". One of them must run RaftKit 0.4.0 or later, be healthy and not differ itself"));
+                return;
+            }
+            if (source == null) {
+                sources.forEach(each -> peers.send(each, new Message.RequestState(0)));
+            } else {
+                peers.send(source, new Message.RequestState(minIndex));
+            }
+            apply.schedule(settings.config().heartbeatInterval().toNanos(), lifecycle.guard(this::ask));
+        }
+
+        void offered(NodeId from, @Nullable Snapshot snapshot) {
+            boolean isHandingOver =
+                    availability.isLeader() && apply.nanoTime() - begunAt < HANDOVER_TIMEOUTS * electionTimeout;
+            if (!isAsking || isHandingOver || !sources.contains(from)) {
+                return;
+            }
+            if (source == null) {
+                LOG.info("{} rebuilds its state from {}", settings, from);
+                source = from;
+                applier.pause(true);
+                minIndex = Math.max(1, applier.lastApplied());
+                progressed();
+            } else if (from.equals(source)) {
+                if (snapshot == null || applier.isWritingSnapshot()) {
+                    progressed();
+                } else if (snapshot.index() >= minIndex && applier.isInLog(snapshot)) {
+                    receiver.onOffer(from, snapshot, minIndex, this);
+                }
+            }
+        }
+
+        @Override
+        public void progressed() {
+            progressedAt = apply.nanoTime();
+        }
+
+        @Override
+        public void received(Snapshot snapshot) {
+            execute(() -> {
+                isAsking = false;
+                isReceived = true;
+                applier.rebuild(snapshot, isReplaced -> {
+                    long index = applier.lastApplied();
+                    if (isReplaced) {
+                        LOG.info("{} has rebuilt its state up to entry {}", settings, index);
+                        end(0).forEach(answer -> answer.complete(index));
+                    } else {
+                        fail(new StorageException(settings + " got a newer snapshot meanwhile: see its health"));
+                    }
+                });
+            });
+        }
+
+        @Override
+        public void failed(Exception cause) {
+            execute(() -> giveUp(new StorageException(
+                    settings + " keeps its state: it cannot store the snapshot: " + cause, cause)));
+        }
+
+        /** The download may be complete meanwhile. Its snapshot is then restored, because it is in the store. */
+        private void giveUp(RaftException reason) {
+            isAsking = false;
+            receiver.cancel(
+                    this,
+                    () -> execute(() -> {
+                        if (!isReceived && this.equals(attempt)) {
+                            fail(reason);
+                        }
+                    }));
+        }
+
+        private void fail(RaftException reason) {
+            LOG.warn("{}", reason.getMessage());
+            end(RETRY_TIMEOUTS).forEach(answer -> answer.completeExceptionally(reason));
+        }
+
+        /** Returns the requests to answer. */
+        private List<CompletableFuture<Long>> end(int timeoutsUntilMending) {
+            attempt = null;
+            trust.rebuilding(false);
+            applier.pause(false);
+            nextMending = apply.nanoTime() + timeoutsUntilMending * electionTimeout;
+            List<CompletableFuture<Long>> answers = List.copyOf(waiting);
+            waiting.clear();
+            return answers;
+        }
+    }
+}

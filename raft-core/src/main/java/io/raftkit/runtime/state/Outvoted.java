@@ -1,0 +1,58 @@
+package io.raftkit.runtime.state;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The mark of a replica that a majority of the voters has outvoted, as the note of its snapshot store. It stays after
+ * the state was replaced, because the store may still have a snapshot of the wrong one.
+ *
+ * @param majority the voters that agreed
+ * @param replacedAt the last entry of the snapshot that has replaced the state; 0 if none has
+ */
+public record Outvoted(ReplicaDifference difference, List<NodeId> majority, long replacedAt) {
+
+    private static final Pattern NOTE =
+            Pattern.compile("outvoted in entries (\\d+) to (\\d+) by (.*)\n(?:replaced at (\\d+)\n)?(.*)\n");
+
+    /** The mark that applies to the state or snapshot up to {@code index}. A damaged note counts as a mark. */
+    public static Optional<Outvoted> of(NodeId node, Bytes note, long index) {
+        return Optional.of(note)
+                .filter(any -> !note.isEmpty())
+                .map(any -> decode(node, note))
+                .filter(mark -> mark.replacedAt == 0 || (index > 0 && index < mark.replacedAt));
+    }
+
+    private static Outvoted decode(NodeId node, Bytes note) {
+        Matcher parts = NOTE.matcher(note.toUtf8());
+        try {
+            if (parts.matches()) {
+                return new Outvoted(
+                        new ReplicaDifference(
+                                node, Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)), parts.group(5)),
+                        Stream.of(parts.group(3).split(" "))
+                                .filter(id -> !id.isEmpty())
+                                .map(NodeId::of)
+                                .toList(),
+                        parts.group(4) == null ? 0 : Long.parseLong(parts.group(4)));
+            }
+        } catch (IllegalArgumentException e) {
+            // A number or an id is damaged.
+        }
+        String description = node + " has differed from other members, and its note on that is damaged";
+        return new Outvoted(new ReplicaDifference(node, 1, 1, description), List.of(), 0);
+    }
+
+    Bytes encode() {
+        return Bytes.utf8("outvoted in entries " + difference.firstIndex() + " to " + difference.lastIndex() + " by "
+                + majority.stream().map(NodeId::value).collect(Collectors.joining(" ")) + "\n"
+                + (replacedAt == 0 ? "" : "replaced at " + replacedAt + "\n") + difference.description() + "\n");
+    }
+}

@@ -1,0 +1,281 @@
+package io.raftkit.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.RaftNodeBuilder;
+import io.raftkit.Session;
+import io.raftkit.consensus.Message;
+import io.raftkit.error.UnreachableException;
+import io.raftkit.fixtures.Text;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Snapshot;
+import io.raftkit.model.Suffrage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@ParameterizedClass(name = "state on disk: {0}")
+@ValueSource(booleans = {false, true})
+class OutvotedReplicaTest {
+
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+    private static final Duration SECONDS = Duration.ofSeconds(5);
+    private static final RaftConfig SHORT_LOG =
+            RaftConfig.builder().trailingEntries(1).trailingBytes(1).build();
+
+    private final VirtualCluster cluster = new VirtualCluster();
+    private final Map<String, TextOnDisk.Disk> disks = new HashMap<>();
+    private final Map<String, Text> states = new HashMap<>();
+    private final boolean isOnDisk;
+
+    private BiPredicate<String, Message> isLost = (sender, message) -> false;
+
+    OutvotedReplicaTest(boolean isOnDisk) {
+        this.isOnDisk = isOnDisk;
+    }
+
+    @BeforeEach
+    void startWithN1AsLeader() {
+        IDS.forEach(this::start);
+        cluster.pass(SECONDS);
+        cluster.get(cluster.leader().administration().transferLeadership(NodeId.of("n1")));
+        cluster.pass(SECONDS);
+        write("a");
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    private void start(String id) {
+        start(
+                id,
+                node -> node.members(IDS.stream().map(VirtualCluster::endpoint).toList()));
+    }
+
+    private void start(String id, UnaryOperator<RaftNodeBuilder> settings) {
+        Text state = isOnDisk ? new TextOnDisk(disks.computeIfAbsent(id, any -> new TextOnDisk.Disk())) : new Text();
+        states.put(id, state);
+        cluster.start(
+                id,
+                node -> settings.apply(node.stateMachine(state)
+                        .config(SHORT_LOG)
+                        .transport(cluster.losing(id, message -> isLost.test(id, message)))));
+    }
+
+    private void restart(String id) {
+        cluster.stop(id);
+        start(id);
+        cluster.pass(SECONDS);
+    }
+
+    private void write(String text) {
+        cluster.get(cluster.leader().propose(Bytes.utf8(text)));
+        cluster.pass(SECONDS);
+    }
+
+    /** Gives these members the same wrong state, which the next command shows. */
+    private void spoil(String... ids) throws IOException {
+        for (String id : ids) {
+            states.get(id).restore(Bytes.utf8("wrong").asInputStream());
+        }
+        write("b");
+    }
+
+    private NodeHealth health(String id) {
+        return cluster.node(id).health();
+    }
+
+    private void assertAllHealthyWith(String text) {
+        cluster.pass(SECONDS);
+        for (String id : IDS) {
+            assertThat(states.get(id).text()).as(id).isEqualTo(text);
+            assertThat(health(id).reason()).isEmpty();
+            assertThat(cluster.node(id).risks()).isEmpty();
+        }
+    }
+
+    @Test
+    void anOutvotedLeaderHandsOverGivesNoBackupAndRemembersThatAfterARestart() throws IOException {
+        spoil("n1");
+        assertThat(cluster.leaderId()).isNotEqualTo("n1");
+        cluster.get(cluster.node("n1").snapshot());
+        restart("n1");
+
+        assertThat(health("n1").isReady()).isFalse();
+        assertThat(health("n1").cause()).isEqualTo(NodeHealth.Cause.REPLICAS_DIFFER);
+        assertThat(health("n1").reason()).contains("n1 differs from n2 and n3", "'raftkit member rebuild n1'");
+        assertThat(cluster.leader().health().reason()).startsWith("n1 differs");
+        assertThat(cluster.leader().health().isReady()).isTrue();
+        assertThatThrownBy(() -> cluster.get(cluster.node("n1").administration().backup()))
+                .hasMessageContaining("n1 is outvoted");
+    }
+
+    @Test
+    void aRebuildReplacesASnapshotOfTheSameEntryAndKeepsLogAndTerm() throws IOException {
+        spoil("n3");
+        Snapshot wrong = cluster.get(cluster.node("n3").snapshot());
+        cluster.pass(SECONDS);
+        NodeStatus before = cluster.node("n3").status();
+
+        assertThat(cluster.get(cluster.node("n3").rebuildState())).isEqualTo(wrong.index());
+
+        assertAllHealthyWith("ab");
+        assertThat(cluster.node("n3").status()).isEqualTo(before);
+        restart("n3");
+        assertAllHealthyWith("ab");
+    }
+
+    @Test
+    void aLeaderRebuildsUnderTheWritesOfASessionWhileMessagesAreLost() {
+        Session session = cluster.get(Session.open(cluster.node("n2")));
+        SplittableRandom random = new SplittableRandom(1);
+        isLost = (sender, message) -> random.nextInt(10) == 0;
+        CompletableFuture<Long> rebuilt = cluster.node("n1").rebuildState();
+        for (int i = 0; i < 100; i++) {
+            cluster.get(session.propose(Bytes.utf8("x")));
+            cluster.pass(Duration.ofMillis(50));
+        }
+
+        assertThat(rebuilt).isCompleted();
+        isLost = (sender, message) -> false;
+        restart("n1");
+        assertAllHealthyWith("a" + "x".repeat(100));
+    }
+
+    @Test
+    void aRebuildLeavesASourceThatSendsNothing() throws IOException {
+        spoil("n3");
+        isLost = (sender, message) -> sender.equals("n1") && message instanceof Message.SnapshotPiece;
+
+        CompletableFuture<Long> rebuilt = cluster.node("n3").rebuildState();
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        assertThat(health("n3").cause()).isEqualTo(NodeHealth.Cause.RESTORING);
+
+        cluster.get(rebuilt);
+        assertAllHealthyWith("ab");
+    }
+
+    @Test
+    void anInterruptedRebuildFailsAndLeavesTheMark() throws IOException {
+        spoil("n3");
+        isLost = (sender, message) -> message instanceof Message.SnapshotPiece;
+        CompletableFuture<Long> rebuilt = cluster.node("n3").rebuildState();
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
+        restart("n3");
+
+        assertThat(rebuilt).isCompletedExceptionally();
+        assertThat(health("n3").reason()).contains("n3 is outvoted");
+    }
+
+    @Test
+    void anOutvotedMemberVotesButIsNoSourceOfARebuild() throws IOException {
+        spoil("n3");
+        cluster.stop("n1");
+        cluster.pass(SECONDS);
+
+        assertThatThrownBy(() -> cluster.get(cluster.node("n2").rebuildState()))
+                .hasCauseInstanceOf(UnreachableException.class)
+                .hasMessageContaining("n2 keeps its state");
+        write("c");
+        assertThat(states.get("n2").text()).isEqualTo("abc");
+    }
+
+    /** Stops a member, and compacts the logs of the others. */
+    private void leaveBehind(String id) {
+        cluster.stop(id);
+        cluster.pass(SECONDS);
+        for (int i = 0; i < 4; i++) {
+            write("c".repeat(100));
+            IDS.stream()
+                    .filter(other -> !other.equals(id))
+                    .forEach(other -> cluster.get(cluster.node(other).snapshot()));
+            cluster.pass(SECONDS.multipliedBy(3));
+        }
+    }
+
+    @Test
+    void aSnapshotThatAMajorityNeedsIsWithheldUntilTheOperatorReleasesIt() throws IOException {
+        spoil("n1");
+        leaveBehind("n3");
+        cluster.stop("n2");
+        start("n3");
+        cluster.pass(SECONDS.multipliedBy(4));
+
+        assertThat(states.get("n3").text()).doesNotContain("wrong");
+        assertThat(health("n1").reason())
+                .contains("n3 cannot catch up", "release the snapshot with 'raftkit member accept n1'");
+
+        cluster.get(cluster.node("n1").acceptState());
+        cluster.pass(SECONDS);
+        write("d");
+        assertThat(states.get("n3").text()).startsWith("wrongb").endsWith("d");
+    }
+
+    @Test
+    void theLeadersSnapshotEndsTheMark() throws IOException {
+        spoil("n3");
+        leaveBehind("n3");
+        start("n3");
+        assertAllHealthyWith(states.get("n1").text());
+        restart("n3");
+        assertAllHealthyWith(states.get("n1").text());
+    }
+
+    @Test
+    void anAcceptedStateStaysAcceptedAfterARestart() throws IOException {
+        spoil("n3");
+        states.get("n3").restore(Bytes.utf8("ab").asInputStream());
+
+        cluster.get(cluster.node("n3").acceptState());
+        write("c");
+        assertAllHealthyWith("abc");
+        restart("n3");
+        assertAllHealthyWith("abc");
+    }
+
+    @Test
+    void aMarkedVoterOutvotesNoOther() throws IOException {
+        spoil("n3");
+        spoil("n2", "n3");
+        cluster.pass(SECONDS.multipliedBy(3));
+
+        assertThat(health("n1").reason()).contains("n1 and n2 differ");
+        assertThat(IDS).filteredOn(id -> !health(id).isReady()).containsExactly("n3");
+    }
+
+    @Test
+    void observersOutvoteNoVoter() throws IOException {
+        for (String id : List.of("n4", "n5")) {
+            start(
+                    id,
+                    node -> node.joinAs(Suffrage.OBSERVER, VirtualCluster.endpoint(id), VirtualCluster.endpoint("n1")));
+            cluster.pass(SECONDS);
+        }
+        assertThat(health("n5").reason()).isEmpty();
+        IntStream.range(0, 256).forEach(i -> cluster.get(cluster.leader().propose(Bytes.EMPTY))); // to the next run
+        cluster.pass(SECONDS);
+        spoil("n3", "n4", "n5");
+
+        assertThat(health("n1").reason()).startsWith("n1 differs from n3, n4 and n5");
+        assertThat(IDS).allMatch(id -> health(id).isReady());
+    }
+}
