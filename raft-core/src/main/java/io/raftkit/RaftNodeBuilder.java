@@ -63,6 +63,7 @@ public final class RaftNodeBuilder {
     private @Nullable RandomGenerator random;
     private boolean isNonBlocking;
     private boolean neverBootstraps;
+    private boolean outvotesReplicas = true;
     private Duration linger = DEFAULT_LINGER;
     private Levels levels = new Levels(Levels.NEWEST, 0);
 
@@ -241,6 +242,16 @@ public final class RaftNodeBuilder {
         return this;
     }
 
+    /**
+     * Whether a majority of the voters can outvote this node if its {@linkplain RaftConfig#compareReplicas results
+     * differ} from theirs; default true. It is then not ready, hands over its leadership and gives no snapshot or
+     * backup, until {@link RaftNode#rebuildState} or {@link RaftNode#acceptState}. With false, that is only reported.
+     */
+    public RaftNodeBuilder outvoteReplicas(boolean value) {
+        outvotesReplicas = value;
+        return this;
+    }
+
     /** The random numbers for election timeouts; default seeded by the system. */
     public RaftNodeBuilder random(RandomGenerator value) {
         random = value;
@@ -277,6 +288,7 @@ public final class RaftNodeBuilder {
                 isNonBlocking,
                 linger,
                 levels,
+                outvotesReplicas && config.compareReplicas(),
                 NodeLimits.NONE,
                 neverBootstraps);
         ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
