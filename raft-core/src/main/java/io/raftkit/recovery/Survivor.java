@@ -132,18 +132,20 @@ public final class Survivor implements AutoCloseable {
         }
         long term = evidence.term() + 1;
         LogId id = new LogId(term, evidence.last().index() + 1);
-        Configuration alone = new Configuration(
-                new ClusterId(UUID.randomUUID()),
-                List.of(new Member(evidence.node(), address, evidence.incarnation())),
-                List.of(),
-                evidence.configuration().leaseMillis(),
-                evidence.configuration().levels());
+        Configuration alone =
+                alone(new Member(evidence.node(), address, evidence.incarnation()), evidence.configuration());
         unfinished.forEach(this::finish);
         // It must begin a term: that distinguishes a recovery from a change of members, see
         // RecoveredLog.recoveryIndex().
         LogEntry entry = LogEntry.of(id, EntryType.CONFIGURATION, evidence.timestamp(), alone.encode());
         offline.await(log.write(new LogWrite(new HardState(term, null), LogWrite.NO_TRUNCATION, List.of(entry))));
         return alone;
+    }
+
+    /** A new cluster of one member, with the lease and levels of the former one. */
+    static Configuration alone(Member self, Configuration former) {
+        return new Configuration(
+                new ClusterId(UUID.randomUUID()), List.of(self), List.of(), former.leaseMillis(), former.levels());
     }
 
     private void finish(Effect effect) {

@@ -52,7 +52,7 @@ public final class BackupCommand implements Callable<Integer> {
                 SnapshotStream backup = open(servers)) {
             Snapshot saved = SnapshotWork.withProgress(
                     backup.snapshot(), progress -> SnapshotArchive.save(backup, file, progress));
-            String done = file + " is verified: " + SnapshotWork.describe(saved);
+            String done = file + " is verified: " + SnapshotWork.describe(saved) + SnapshotWork.group(file);
             SnapshotWork.print(cluster.out(), cluster.isJson(), saved, List.of(done));
         }
         return 0;

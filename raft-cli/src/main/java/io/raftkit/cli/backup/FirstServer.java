@@ -4,6 +4,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.recovery.Restore;
 import io.raftkit.server.Backups;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ServerDirectory;
@@ -15,53 +16,110 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
 
-/** The options that describe the first server of a restored cluster. */
+/** The options that describe a first server of a restored cluster. */
 final class FirstServer {
     @Option(names = "--id", required = true, paramLabel = "ID", description = "The id of the server.")
     private @Nullable NodeId id;
 
-    @Option(names = "--addr", required = true, paramLabel = "HOST:PORT", description = "Its address for other nodes.")
-    private String address = "";
+    @Option(
+            names = "--addr",
+            paramLabel = "HOST:PORT",
+            description = "Its address for other nodes, if it begins alone.")
+    private @Nullable String address;
+
+    @Option(
+            names = "--members",
+            split = ",",
+            paramLabel = "ID=HOST:PORT",
+            description = "All first members, instead of --addr. Restore the same file with this list on each.")
+    private List<String> members = List.of();
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
 
     @Option(names = "--data", required = true, paramLabel = "DIR", description = "Its new data directory.")
     private Path data = Path.of("");
 
-    @Option(names = "--group", paramLabel = "NAME", description = "Its setting 'group', if it has one.")
-    private GroupId group = GroupId.DEFAULT;
+    @Option(names = "--group", paramLabel = "NAME", description = "Its setting 'group'. Default: that in the backup.")
+    private @Nullable GroupId group;
 
     @Mixin
     private SnapshotWork work = new SnapshotWork();
 
     /** Restores a backup, and returns the exit code. */
     int restore(Path file) throws IOException {
-        Endpoint self = new Endpoint(Objects.requireNonNull(id), reachable(address));
+        List<Endpoint> all = firstMembers();
+        Endpoint self = among(GroupId.DEFAULT, all).self(); // checks the options before anything is written
         ServerDirectory.openForImport(data).close(); // if the file cannot be read, no server must start here
         Snapshot backup = SnapshotArchive.describe(file);
+        GroupId name = group == null ? Backups.groupOf(file) : group;
         Snapshot first = SnapshotWork.withProgress(
-                backup, progress -> Backups.restore(file, data, group, self, (done, total) -> progress.accept(done)));
+                backup,
+                progress -> Backups.restore(file, data, among(name, all), (done, total) -> progress.accept(done)));
         return work.done(
                 first,
                 "node " + id + " at " + self.address() + " begins after entry " + first.lastIncluded() + " with "
                         + first.sizeBytes() + " bytes of state, in " + data.toAbsolutePath(),
                 List.of(
-                        "The backup holds the " + SnapshotWork.describe(backup) + ".",
-                        "Start node " + id + ", the only member of the new cluster " + SnapshotWork.cluster(first)
-                                + ". Start all others with empty directories, and let them join " + self + "."));
+                        "The backup holds the " + SnapshotWork.describe(backup) + SnapshotWork.group(file) + "."
+                                + (name.equals(GroupId.DEFAULT)
+                                        ? ""
+                                        : " The servers need the setting group=" + name + "."),
+                        all.size() > 1
+                                ? "Restore the same file with the same --members on each of " + all
+                                        + ", and start them. The new cluster begins when all of them run."
+                                : "Start node " + id + ", the only member of the new cluster "
+                                        + SnapshotWork.cluster(first)
+                                        + ". Start all others with empty directories, and let them join " + self
+                                        + "."));
+    }
+
+    private List<Endpoint> firstMembers() {
+        if ((address == null) == members.isEmpty()) {
+            throw new ParameterException(
+                    Objects.requireNonNull(command).commandLine(), "name either --addr or --members");
+        }
+        if (address != null) {
+            return List.of(new Endpoint(Objects.requireNonNull(id), reachable(address)));
+        }
+        try {
+            return members.stream()
+                    .map(Endpoint::parse)
+                    .map(member -> new Endpoint(member.id(), reachable("--members", member.address())))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw new BadInputException("--members: " + e.getMessage(), e);
+        }
+    }
+
+    private Restore among(GroupId name, List<Endpoint> all) {
+        try {
+            return Restore.among(name, Objects.requireNonNull(id), all);
+        } catch (IllegalArgumentException e) {
+            throw new BadInputException("--members: " + e.getMessage(), e);
+        }
     }
 
     /** The value of {@code --addr} as the members of a cluster record it. */
     static String reachable(String address) {
+        return reachable("--addr", address);
+    }
+
+    private static String reachable(String option, String address) {
         HostPort parsed;
         try {
             parsed = HostPort.parse(address);
         } catch (IllegalArgumentException e) {
-            throw new BadInputException("--addr " + address + ": " + e.getMessage(), e);
+            throw new BadInputException(option + " " + address + ": " + e.getMessage(), e);
         }
         if (!parsed.isReachable()) {
             throw new BadInputException(
-                    "--addr " + address + ": name a host and port to which other nodes can connect");
+                    option + " " + address + ": name a host and port to which other nodes can connect");
         }
         return parsed.host().isEmpty() ? "127.0.0.1:" + parsed.port() : parsed.toString();
     }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -35,7 +36,8 @@ import picocli.CommandLine.Spec;
             "Stop all servers first. Name the data directories that are left: the command shows what each contains,"
                     + " and",
             "which writes may be missing. With --yes, the most complete one becomes the only member of a new cluster,",
-            "and the data of the others is set aside. Nodes of the old cluster cannot disturb the new one."
+            "and the data of the others is set aside. Nodes of the old cluster cannot disturb the new one.",
+            "With --until, it goes back to before a wrong command instead, and only reads the directory."
         },
         footer = {
             "",
@@ -43,11 +45,12 @@ import picocli.CommandLine.Spec;
             "  raftkit recover --data data/1                 show the data, change nothing",
             "  raftkit recover --data data/1 --data data/3 --yes",
             "  raftkit recover --data hosts/1 --group orders-7 --yes",
+            "  raftkit recover --data data/1 --until 1041 --into new/1 --yes",
             "",
             "Exit codes: 0 on success, 1 on failure, 2 on wrong usage."
         })
 public final class RecoverCommand implements Callable<Integer> {
-    private static final String RECORD = "recovery.txt";
+    static final String RECORD = "recovery.txt";
 
     @Option(
             names = "--data",
@@ -75,6 +78,9 @@ public final class RecoverCommand implements Callable<Integer> {
                     "If the servers are hosts of groups: the group to recover. Their other groups stay as they are.")
     private @Nullable GroupId group;
 
+    @ArgGroup(exclusive = false)
+    private @Nullable RecoverUntil until;
+
     @Option(names = "--yes", description = "Recover. Without this option, nothing is changed.")
     private boolean isConfirmed;
 
@@ -94,6 +100,9 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         List<StoppedServer> survivors = new ArrayList<>();
         try {
+            if (until != null) {
+                return goBack(until);
+            }
             for (int i = 0; i < directories.size(); i++) {
                 survivors.add(StoppedServer.open(directories.get(i), group, states.isEmpty() ? null : states.get(i)));
             }
@@ -106,6 +115,15 @@ public final class RecoverCommand implements Callable<Integer> {
             }
             survivors.forEach(StoppedServer::close);
         }
+    }
+
+    private int goBack(RecoverUntil options) throws IOException {
+        if (directories.size() > 1) {
+            throw new BadInputException("--until reads one directory: name that of the last leader with --data");
+        }
+        Path state = states.isEmpty() ? null : states.get(0);
+        options.run(new RecoverUntil.Source(directories.get(0), group, state, address), isConfirmed, this::print, json);
+        return 0;
     }
 
     private void addToJson(StoppedServer survivor) {
@@ -183,7 +201,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
     }
 
-    private static void write(Path record, String... lines) throws IOException {
+    static void write(Path record, String... lines) throws IOException {
         Files.write(
                 record,
                 Stream.of(lines).map(Output::printable).toList(),

@@ -11,14 +11,16 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Creates the data directory of a server from a backup. The server is the only member of a new cluster.",
-            "Start it, and let other servers join it with empty directories: they receive the state from it.",
+            "Creates the data directory of a server from a backup, for a new cluster.",
+            "With --members, run it on each server. With --addr, run it on one only: that server is the only member,",
+            "and others join it with empty directories.",
             "Stop the old cluster first, and do not start its servers again.",
             "To restore a group into running hosts, use 'raftkit group restore'."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  raftkit restore backup.raft --id n1 --addr host1:7000 --data data",
+            "  raftkit restore backup.raft --id n1 --members n1=host1:7000,n2=host2:7000,n3=host3:7000 --data data",
             "",
             "Exit codes: 0 if the data is complete, 1 if not, 2 on wrong usage."
         })

@@ -8,6 +8,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.snapshot.SnapshotArchive;
+import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "The group for a file; in a directory, only this one.")
+            description = "The group for a file, if not the one that it names; in a directory, only this one.")
     private @Nullable GroupId group;
 
     @Option(
@@ -105,7 +106,13 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
             return Map.of(group, Files.isDirectory(source) ? source.resolve(group + GroupBackups.SUFFIX) : source);
         }
         if (!Files.isDirectory(source)) {
-            throw new IOException(source + " is no directory: for one file, name its group with --group");
+            Optional<SnapshotStream.Origin> origin =
+                    Files.exists(source) ? SnapshotArchive.origin(source) : Optional.empty();
+            GroupId named = origin.map(SnapshotStream.Origin::group)
+                    .filter(name -> !name.equals(GroupId.DEFAULT))
+                    .orElseThrow(() ->
+                            new IOException(source + " is no directory: for one file, name its group with --group"));
+            return Map.of(named, source);
         }
         Map<GroupId, Path> files = new TreeMap<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(source, "*" + GroupBackups.SUFFIX)) {
@@ -130,6 +137,10 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
         List<Plan> plans = new ArrayList<>();
         for (Map.Entry<GroupId, Path> each : files.entrySet()) {
             GroupId name = each.getKey();
+            SnapshotArchive.origin(each.getValue())
+                    .filter(origin -> group == null && !origin.group().equals(name))
+                    .ifPresent(origin -> servers.progress(each.getValue() + " is a backup of group " + origin.group()
+                            + ", and is restored as " + name));
             Set<NodeId> voters = SnapshotArchive.describe(each.getValue())
                     .metadata()
                     .configuration()

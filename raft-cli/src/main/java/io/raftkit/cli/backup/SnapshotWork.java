@@ -3,7 +3,10 @@ package io.raftkit.cli.backup;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.snapshot.SnapshotArchive;
+import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +90,15 @@ final class SnapshotWork {
         return "state up to entry " + snapshot.lastIncluded() + time + ", " + snapshot.sizeBytes()
                 + " bytes, cluster " + cluster(snapshot) + ", members "
                 + snapshot.metadata().configuration().members();
+    }
+
+    /** The group that a file names, as the end of {@link #describe}. */
+    static String group(Path file) throws IOException {
+        return SnapshotArchive.origin(file)
+                .map(SnapshotStream.Origin::group)
+                .filter(name -> !name.equals(GroupId.DEFAULT))
+                .map(name -> ", group " + name)
+                .orElse("");
     }
 
     static String cluster(Snapshot snapshot) {

@@ -1,6 +1,7 @@
 package io.raftkit.cli.backup;
 
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.spi.DiskListener;
@@ -38,13 +39,18 @@ final class StoppedReplica implements StoppedServer.Stores {
             log.recover(new SharedLog.Context(
                     owner.group(), owner.node(), loops.open("disk"), DiskListener.NONE, new SecureRandom()));
             this.report = LogInspection.forEachBatch(directory, group, batch -> {});
-            if (report.shape().hardState().term() == Long.MAX_VALUE) { // how a host marks such a group
-                throw new BadInputException("group " + group + " has a log of its own, which is not in " + directory
-                        + ": name that log's data directory with --data");
-            }
+            requireEntriesIn(directory, report);
         } catch (RuntimeException e) {
             close();
             throw e;
+        }
+    }
+
+    /** Refuses a group whose entries are not in the host's log. */
+    static void requireEntriesIn(Path directory, LogReport report) {
+        if (report.shape().hardState().term() == Long.MAX_VALUE) { // how a host marks such a group
+            throw new BadInputException("group " + report.owner().group() + " has a log of its own, which is not in "
+                    + directory + ": name that log's data directory with --data");
         }
     }
 
@@ -74,7 +80,12 @@ final class StoppedReplica implements StoppedServer.Stores {
     }
 
     private Path files() {
-        return host.resolve("groups").resolve(group + "-" + report.owner().incarnation());
+        return files(host, group, report.owner().incarnation());
+    }
+
+    /** The directory with the snapshots and the state of a replica. */
+    static Path files(Path host, GroupId group, Incarnation incarnation) {
+        return host.resolve("groups").resolve(group + "-" + incarnation);
     }
 
     @Override

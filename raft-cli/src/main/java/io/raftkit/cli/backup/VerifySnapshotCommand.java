@@ -26,6 +26,7 @@ final class VerifySnapshotCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Snapshot verified = SnapshotWork.withProgress(
                 SnapshotArchive.describe(file), progress -> SnapshotArchive.verify(file, progress));
-        return work.done(verified, file + " is whole: " + SnapshotWork.describe(verified), List.of());
+        return work.done(
+                verified, file + " is whole: " + SnapshotWork.describe(verified) + SnapshotWork.group(file), List.of());
     }
 }

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** Accesses a cluster through the client ports of any program that embeds RaftKit. */
 final class ClientAccess implements ClusterAccess {
     private static final int LEADER_SECONDS = 5;
+    private static final int FORMER_MEMBER_SECONDS = 2;
 
     private final List<Endpoint> listed;
     private final RaftClient client;
@@ -108,17 +109,28 @@ final class ClientAccess implements ClusterAccess {
         for (Endpoint server : known()) {
             answers.computeIfAbsent(server.id(), this::view);
         }
+        for (Endpoint server : listed) {
+            answers.computeIfAbsent(server.id(), this::viewIfForeign);
+        }
         Map<String, ServerView> views = new LinkedHashMap<>();
         configuration
                 .members()
                 .forEach(member -> views.put(member.id().value(), ServerView.silent("not named by --client")));
         answers.forEach((id, answer) -> {
             ServerView view = answer.join();
-            if (view.isRunning() || configuration.concerns(id)) { // otherwise a former member
+            boolean isFormer = !view.isRunning() && !configuration.concerns(id);
+            if (!isFormer || MixedClusters.clusterOf(view).isPresent()) {
                 views.put(id.value(), view);
             }
         });
         return views;
+    }
+
+    /** A listed server that is no member counts only if it belongs to another cluster. It may be gone for good. */
+    private CompletableFuture<ServerView> viewIfForeign(NodeId id) {
+        ServerView former = ServerView.silent("no answer");
+        return view(id).thenApply(view -> view.isRunning() ? former : view)
+                .completeOnTimeout(former, FORMER_MEMBER_SECONDS, TimeUnit.SECONDS);
     }
 
     private CompletableFuture<ServerView> view(NodeId id) {

@@ -137,6 +137,7 @@ public final class Deployment {
     /** What is wrong with a group on the hosts that have answered: the first problem, and how many follow. */
     String problem(Group group) {
         List<String> problems = new ArrayList<>();
+        MixedClusters.in(group).ifPresent(problems::add);
         group.replicas().forEach((id, replica) -> {
             if (!replica.problem().isEmpty()) {
                 problems.add(

@@ -1,10 +1,12 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.cli.terminal.Output;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +100,17 @@ public final class StatusCommand implements Callable<Integer> {
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
             cluster.out().println("To see their problems, run this on their machines, or use --client.");
         }
-        return nodes.values().stream().anyMatch(view -> "leader".equals(view.role())) && isAcceptable(nodes);
+        return isOneCluster(nodes)
+                && nodes.values().stream().anyMatch(view -> "leader".equals(view.role()))
+                && isAcceptable(nodes);
+    }
+
+    private boolean isOneCluster(Map<String, ServerView> nodes) {
+        Optional<String> problem = MixedClusters.among(nodes);
+        PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
+        problem.ifPresent(text -> errors.println("error: " + Output.printable(text)));
+        errors.flush();
+        return problem.isEmpty();
     }
 
     private boolean isAcceptable(Map<String, ServerView> nodes) {

@@ -111,6 +111,11 @@ public final class ServerDirectory implements AutoCloseable {
         }
     }
 
+    /** Like {@link #importedBy}, for a host of groups. */
+    public void importedByHost(NodeId id) throws IOException {
+        OwnerFile.of(HOST + id).writeTo(path);
+    }
+
     /** Ends an import: the directory now belongs to node {@code id}. */
     public void importedBy(NodeId id) throws IOException {
         OwnerFile.of(PREFIX + id).writeTo(path);

@@ -1,0 +1,194 @@
+package io.raftkit.cli.backup;
+
+import io.raftkit.model.GroupId;
+import io.raftkit.model.LogId;
+import io.raftkit.model.Snapshot;
+import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.recovery.Rewind;
+import io.raftkit.server.setup.BadInputException;
+import io.raftkit.server.setup.ErrorText;
+import io.raftkit.server.setup.ServerDirectory;
+import io.raftkit.snapshot.SnapshotArchive;
+import io.raftkit.spi.DurableFiles;
+import io.raftkit.storage.mapdb.LogInspection;
+import io.raftkit.storage.mapdb.LogReport;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The data of a stopped node or replica, only read: its log, and the earlier states that the log continues. */
+final class History {
+    /**
+     * A state from which entries can be applied.
+     *
+     * @param path a snapshot file, or the directory of a state on disk
+     */
+    record Start(Path path, SnapshotMetadata position) {
+        long index() {
+            return position.lastIncluded().index();
+        }
+    }
+
+    private final Path data;
+    private final StoredEntries entries;
+    private final Path snapshots;
+    private final Path state;
+    private final Consumer<String> notes;
+
+    /** {@code elsewhere} is the directory of a state on disk that is not in the data directory. */
+    History(Path data, @Nullable GroupId group, @Nullable Path elsewhere, Consumer<String> notes) throws IOException {
+        this.data = data;
+        this.notes = notes;
+        boolean isOfHost = StoppedReplica.isHost(data);
+        if (isOfHost && group == null) {
+            throw new BadInputException(data + " belongs to a host of groups: name one with --group");
+        }
+        if (elsewhere != null && !PositionOnly.existsIn(elsewhere)) {
+            throw new BadInputException("--state " + elsewhere + " contains no MapDbState or RocksDbState");
+        }
+        Path log = data.resolve("log");
+        entries =
+                new StoredEntries(log, group == null ? LogInspection.owner(log).group() : group);
+        StoppedReplica.requireEntriesIn(log, entries.report());
+        LogReport.Owner owner = entries.report().owner();
+        Path files = isOfHost ? StoppedReplica.files(data, owner.group(), owner.incarnation()) : data;
+        snapshots = files.resolve("snapshots");
+        state = elsewhere == null ? files.resolve("state") : elsewhere;
+    }
+
+    StoredEntries entries() {
+        return entries;
+    }
+
+    /** Whether a path is within the files that are read. */
+    boolean contains(Path path) {
+        return Stream.of(data.resolve("log"), data.resolve("groups"), snapshots, state)
+                .anyMatch(store -> path.toAbsolutePath()
+                        .normalize()
+                        .startsWith(store.toAbsolutePath().normalize()));
+    }
+
+    /**
+     * A state from before the cut; empty if the log is applied from its first entry.
+     *
+     * @param backup a file to use instead of the server's own snapshots
+     * @throws BadInputException with the earliest entry that can be reached, if there is no such state
+     */
+    Optional<Start> startFor(Cut cut, @Nullable Path backup) throws IOException {
+        Start earliest = null;
+        for (Path file : backup == null ? newestFirst() : List.of(backup)) {
+            Start start = backup == null ? snapshot(file) : backup(file);
+            if (start != null && cut.keeps(start.index(), start.position().timestamp())) {
+                return Optional.of(start);
+            }
+            earliest = start == null ? earliest : start;
+        }
+        LogId base = entries.report().shape().base();
+        if (base.index() == 0) {
+            cut.lastKept().orElseThrow(() -> new BadInputException(data + " can go back to entry 1 at most"));
+            return Optional.empty();
+        }
+        Start onDisk = stateOnDisk();
+        if (onDisk != null && cut.keeps(onDisk.index(), onDisk.position().timestamp())) {
+            return Optional.of(onDisk);
+        }
+        String reach = Stream.of(earliest, onDisk)
+                .filter(Objects::nonNull)
+                .min(Comparator.comparingLong(Start::index))
+                .map(Start::position)
+                .map(first -> " can go back to " + Cut.describe(first.lastIncluded(), first.timestamp()) + " at most")
+                .orElse(" has no snapshot or state that its log continues");
+        throw new BadInputException(data + reach + ". Its log begins after entry " + base + ": name a backup from"
+                + " after that entry with --from, try the directory of another member, or restore a backup");
+    }
+
+    private List<Path> newestFirst() throws IOException {
+        List<Path> found = new ArrayList<>();
+        if (Files.isDirectory(snapshots)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots, "snapshot-*.raft")) {
+                files.forEach(found::add);
+            }
+        }
+        found.sort(Comparator.reverseOrder());
+        return found;
+    }
+
+    private @Nullable Start snapshot(Path file) {
+        try {
+            return ifContinued(file, SnapshotArchive.verify(file, read -> {}).metadata());
+        } catch (IOException e) {
+            notes.accept("A snapshot is left out: " + ErrorText.of(e));
+            return null;
+        }
+    }
+
+    /** Only an entry that is still in the log shows, by its time, that the backup is of the same cluster. */
+    private Start backup(Path file) throws IOException {
+        Snapshot saved = SnapshotArchive.verify(file, read -> {});
+        Start start = ifContinued(file, saved.metadata());
+        LogId base = entries.report().shape().base();
+        if (start == null || start.index() == base.index()) {
+            throw new BadInputException("--from " + file + " ends with entry " + saved.lastIncluded() + ", which is not"
+                    + " in the log of " + data + ": name a backup of this cluster from after entry " + base);
+        }
+        return start;
+    }
+
+    /** Opens a copy, because opening a state writes to its files. */
+    private @Nullable Start stateOnDisk() throws IOException {
+        if (!PositionOnly.existsIn(state)) {
+            return null;
+        }
+        Path copy = Files.createTempDirectory("raftkit-state");
+        try {
+            copy(state, copy);
+            try (PositionOnly opened = PositionOnly.open(copy)) {
+                Optional<SnapshotMetadata> position = Rewind.positionOf(opened);
+                return position.isEmpty() ? null : ifContinued(state, position.get());
+            }
+        } finally {
+            ServerDirectory.delete(copy);
+        }
+    }
+
+    private @Nullable Start ifContinued(Path path, SnapshotMetadata position) throws IOException {
+        AtomicBoolean isContinued = new AtomicBoolean(
+                position.lastIncluded().equals(entries.report().shape().base()));
+        entries.forEach(entry -> {
+            if (entry.id().equals(position.lastIncluded())) {
+                isContinued.set(entry.timestamp() == position.timestamp());
+            }
+        });
+        return isContinued.get() ? new Start(path, position) : null;
+    }
+
+    /** Copies a directory durably. */
+    static void copy(Path from, Path to) throws IOException {
+        DurableFiles.createDirectories(to);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(from, file -> !file.endsWith("lost+found"))) {
+            for (Path file : files) {
+                Path target = to.resolve(file.getFileName());
+                if (Files.isDirectory(file)) {
+                    copy(file, target);
+                } else {
+                    try (FileChannel written = FileChannel.open(Files.copy(file, target), StandardOpenOption.WRITE)) {
+                        written.force(true);
+                    }
+                }
+            }
+        }
+        DurableFiles.syncDirectory(to);
+    }
+}

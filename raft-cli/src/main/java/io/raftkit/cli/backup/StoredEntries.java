@@ -1,0 +1,71 @@
+package io.raftkit.cli.backup;
+
+import io.raftkit.model.GroupId;
+import io.raftkit.model.LogEntry;
+import io.raftkit.storage.mapdb.LogInspection;
+import io.raftkit.storage.mapdb.LogReport;
+import io.raftkit.storage.mapdb.StoredBatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The entries of a log, read from its files without a lock and without changes. The first reading finds the entries that
+ * later writes have replaced, and each further one leaves them out.
+ */
+final class StoredEntries {
+    private final Path log;
+    private final GroupId group;
+    private final LogReport report;
+
+    /** For each batch that removes entries, the last index that it keeps. Both numbers ascend. */
+    private final NavigableMap<Long, Long> truncations = new TreeMap<>();
+
+    private long lastIndex;
+    private long lastSequence;
+
+    /** Fails if the log is damaged. */
+    StoredEntries(Path log, GroupId group) throws IOException {
+        this.log = log;
+        this.group = group;
+        this.report = sound(LogInspection.forEachBatch(log, group, this::note));
+    }
+
+    private static LogReport sound(LogReport report) throws IOException {
+        if (!report.isSound()) {
+            throw new IOException(report.damages().get(0) + "; 'storage verify' lists all damage");
+        }
+        return report;
+    }
+
+    private void note(StoredBatch batch) {
+        long kept = batch.after().index();
+        if (kept < lastIndex) {
+            truncations.values().removeIf(earlier -> earlier >= kept);
+            truncations.put(batch.sequence(), kept);
+        }
+        lastIndex = kept + batch.entries().size();
+        lastSequence = Math.max(lastSequence, batch.sequence());
+    }
+
+    LogReport report() {
+        return report;
+    }
+
+    /** Passes on the entries that the log had at the first reading, in order. */
+    void forEach(Consumer<LogEntry> visitor) throws IOException {
+        long base = report.shape().base().index();
+        sound(LogInspection.forEachBatch(log, group, batch -> {
+            Map.Entry<Long, Long> next = truncations.higherEntry(batch.sequence());
+            long kept = next == null ? lastIndex : next.getValue();
+            for (LogEntry entry : batch.entries()) {
+                if (batch.sequence() <= lastSequence && entry.index() > base && entry.index() <= kept) {
+                    visitor.accept(entry);
+                }
+            }
+        }));
+    }
+}

@@ -1,0 +1,59 @@
+package io.raftkit.cli.cluster;
+
+import io.raftkit.client.HostReport;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ServerRole;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Finds servers of different clusters in a status. They may not know of each other, so each may look healthy. */
+final class MixedClusters {
+    /** How a client port refuses the client of another cluster, and how a client refuses such a server. */
+    private static final Pattern REFUSAL = Pattern.compile("belongs to the cluster ([-\\p{XDigit}]{36}), not to");
+
+    private MixedClusters() {}
+
+    /** The cluster that a server has named, in its answer or in its refusal. */
+    static Optional<String> clusterOf(ServerView server) {
+        return Optional.ofNullable(server.details())
+                .map(ServerView.Details::inForce)
+                .map(ServerView.InForce::clusterId)
+                .or(() -> REFUSAL.matcher(server.reason()).results().findFirst().map(found -> found.group(1)));
+    }
+
+    /** The problem of servers that name more than one cluster. */
+    static Optional<String> among(Map<String, ServerView> servers) {
+        Map<String, List<String>> byCluster = new LinkedHashMap<>();
+        servers.forEach((id, server) -> clusterOf(server)
+                .ifPresent(cluster -> byCluster
+                        .computeIfAbsent(cluster, any -> new ArrayList<>())
+                        .add(id)));
+        return problem(byCluster.entrySet().stream()
+                .map(each -> String.join(", ", each.getValue()) + " to " + each.getKey())
+                .toList());
+    }
+
+    /** The same for a group. Hosts report no cluster ids, so this looks for leaders without a common member. */
+    static Optional<String> in(Deployment.Group group) {
+        List<List<NodeId>> clusters = new ArrayList<>();
+        for (HostReport.Replica replica : group.replicas().values()) {
+            if (replica.role() == ServerRole.LEADER
+                    && clusters.stream().allMatch(other -> Collections.disjoint(other, replica.members()))) {
+                clusters.add(replica.members());
+            }
+        }
+        return problem(clusters.stream().map(Deployment::names).toList());
+    }
+
+    private static Optional<String> problem(List<String> clusters) {
+        return clusters.size() < 2
+                ? Optional.empty()
+                : Optional.of("the servers belong to different clusters: " + String.join("; ", clusters)
+                        + ". Keep one, and let the other servers join it without data (docs/MEMBERS.md)");
+    }
+}

@@ -1,0 +1,153 @@
+package io.raftkit.recovery;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.EntryType;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.HardState;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.LogId;
+import io.raftkit.model.Member;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.session.StatePosition;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.SnapshotStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fills empty stores with the beginning of another log, so that a new cluster goes on from before a wrong command. Needs
+ * no state machine: the first start applies the entries. {@code raftkit recover --until} does this for a data directory.
+ *
+ * <p>Call {@link #from} or {@link #after} unless the entries begin with the first, then {@link #append} for each entry
+ * to keep, and last {@link #beginNewCluster}. If a step fails, delete the files of the stores.
+ */
+public final class Rewind implements AutoCloseable {
+    private static final int BATCH_BYTES = 1 << 20;
+    private static final int BATCH_ENTRIES = 10_000;
+
+    private final Endpoint self;
+    private final LogStore log;
+    private final SnapshotStore snapshots;
+    private final OfflineLog offline;
+    private final Incarnation incarnation;
+    private final List<LogEntry> batch = new ArrayList<>();
+    private long batchBytes;
+    private LogId last = LogId.ZERO;
+    private long timestamp;
+    private @Nullable Configuration configuration;
+
+    private Rewind(GroupId group, Endpoint self, LogStore log, SnapshotStore snapshots) throws IOException {
+        this.self = self;
+        this.log = log;
+        this.snapshots = snapshots;
+        this.offline = new OfflineLog(log);
+        try {
+            RecoveredLog created = offline.recover(group, self.id(), 0);
+            snapshots.claim(group, self.id());
+            if (!created.isEmpty() || snapshots.latest().isPresent()) {
+                throw new StorageException(self.id() + " has data already: recover into empty stores");
+            }
+            incarnation = created.incarnation();
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /**
+     * Opens the stores of the new cluster's only member, and owns them from now on.
+     *
+     * @throws StorageException if they are not empty, or in use
+     */
+    public static Rewind into(GroupId group, Endpoint self, LogStore log, SnapshotStore snapshots) throws IOException {
+        return new Rewind(group, self, log, snapshots);
+    }
+
+    /** The last entry that a state on disk contains; empty if it was never committed. */
+    public static Optional<SnapshotMetadata> positionOf(DurableStateMachine state) {
+        return Optional.ofNullable(StatePosition.of(ApplicationState.of(state)))
+                .map(position -> position.asSnapshot().metadata());
+    }
+
+    /** Begins with a copy of a snapshot. */
+    public void from(SnapshotStream snapshot) throws IOException {
+        after(snapshot.snapshot().metadata());
+        try (SnapshotStore.Writer writer = snapshots.begin(snapshot.snapshot().metadata())) {
+            snapshot.copyTo(writer, done -> {});
+        }
+    }
+
+    /** Begins after the {@linkplain #positionOf position} of this node's state on disk, which the caller copies. */
+    public void after(SnapshotMetadata position) {
+        if (last.index() > 0) {
+            throw new IllegalStateException("the log has begun already, and ends at " + last);
+        }
+        last = position.lastIncluded();
+        timestamp = position.timestamp();
+        configuration = position.configuration();
+        flush();
+        offline.await(log.reset(last));
+    }
+
+    /** Keeps the next entry, which counts as committed afterwards. */
+    public void append(LogEntry entry) {
+        if (entry.index() != last.index() + 1 || entry.term() < last.term()) {
+            throw new IllegalArgumentException("entry " + entry.id() + " cannot follow " + last);
+        }
+        if (entry.type() == EntryType.CONFIGURATION) {
+            configuration = Configuration.decode(entry.payload());
+        }
+        last = entry.id();
+        timestamp = entry.timestamp();
+        batch.add(entry);
+        batchBytes += entry.payload().length();
+        if (batchBytes >= BATCH_BYTES || batch.size() >= BATCH_ENTRIES) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        offline.await(
+                log.write(new LogWrite(new HardState(last.term(), null), LogWrite.NO_TRUNCATION, List.copyOf(batch))));
+        batch.clear();
+        batchBytes = 0;
+    }
+
+    /**
+     * Ends the log as {@link Survivor#beginNewCluster} does. Terms, the time of the log and with it fencing tokens go
+     * on above those of the entries that are given up.
+     *
+     * @param formerTerm the last term of the other log
+     * @param formerTimestamp the time of its last entry, in milliseconds since 1970
+     * @return the configuration of the new cluster
+     */
+    public Configuration beginNewCluster(long formerTerm, long formerTimestamp) {
+        if (configuration == null) {
+            throw new IllegalStateException("a new cluster needs a snapshot, a state or the first entry of a log");
+        }
+        Configuration alone = Survivor.alone(new Member(self.id(), self.address(), incarnation), configuration);
+        LogId id = new LogId(Math.max(formerTerm, last.term()) + 1, last.index() + 1);
+        append(LogEntry.of(id, EntryType.CONFIGURATION, Math.max(formerTimestamp, timestamp) + 1, alone.encode()));
+        flush();
+        return alone;
+    }
+
+    /** Closes the stores. */
+    @Override
+    public void close() {
+        try (snapshots) {
+            offline.close();
+        }
+    }
+}
