@@ -68,7 +68,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Recovers the node from its stores, listens for other members, and takes part in elections.
+     * Recovers the node from its stores, listens for other members, and takes part in elections. With empty
+     * stores and only itself as a member, it first waits for a call from its former cluster: 2.5 s over TCP.
      *
      * @return this node
      * @throws io.raftkit.error.StorageException if the log or the snapshots are damaged, in use, or belong to another

@@ -4,7 +4,9 @@ import io.raftkit.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * begins a cluster, and asks each caller for its configuration.
  */
 final class Callers {
-    private static final int MAX_CALLERS = 16;
+    private static final int MAX_CALLERS = 64;
 
     /** Election timeouts that a caller has to answer. */
     private static final int TIMEOUTS_PER_ANSWER = 10;
@@ -21,6 +23,9 @@ final class Callers {
     private final Server server;
     private final long listeningNanos;
     private final Map<NodeId, Long> calledAt = new TreeMap<>();
+
+    /** Connected hosts. They are asked too, because a replica without a leader calls only at its next election. */
+    private final Set<NodeId> hosts = new TreeSet<>();
 
     /** Null before the first step: the transport does not listen yet while the server recovers. */
     private @Nullable Long listensSince;
@@ -36,18 +41,37 @@ final class Callers {
         }
     }
 
+    void addHost(NodeId host) {
+        if (takeTime() && server.quietness.hasHost() && hosts.size() < MAX_CALLERS) {
+            hosts.add(host);
+        }
+    }
+
+    /** The hosts that have not called, while the time to listen lasts. */
+    List<NodeId> silentHosts() {
+        return isListening() ? hosts.stream().filter(this::isSilentHost).toList() : List.of();
+    }
+
+    boolean isSilentHost(NodeId peer) {
+        return hosts.contains(peer) && !calledAt.containsKey(peer);
+    }
+
     /** The servers that have called or answered lately. */
     List<NodeId> recent() {
         calledAt.values().removeIf(time -> server.now() - time > TIMEOUTS_PER_ANSWER * server.electionTimeout());
         return List.copyOf(calledAt.keySet());
     }
 
-    /** Whether a former cluster may still call or answer. The time begins with the first call of this method. */
+    /** Whether a former cluster may still call or answer. */
     boolean areAwaited() {
+        return isListening() || !recent().isEmpty();
+    }
+
+    private boolean isListening() {
         if (listensSince == null) {
             listensSince = server.now();
         }
-        return server.now() - listensSince < listeningNanos || !recent().isEmpty();
+        return server.now() - listensSince < listeningNanos;
     }
 
     /** Whether this server listens at all. */

@@ -100,8 +100,12 @@ public sealed interface Input {
         }
     }
 
-    /** A server that belongs to a cluster has connected to this one, which belongs to none. */
-    record Called(NodeId peer) implements Input {
+    /**
+     * A server has connected to this one, which belongs to no cluster.
+     *
+     * @param hasCluster false for a host, whose connection does not show whether it has a replica of this group
+     */
+    record Called(NodeId peer, boolean hasCluster) implements Input {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.onCalled(this);

@@ -193,6 +193,7 @@ final class Newcomer extends Role {
 
     private void introduceToAll() {
         others().forEach(this::introduceTo);
+        callers.silentHosts().forEach(this::introduceTo);
     }
 
     private List<NodeId> others() {
@@ -211,7 +212,11 @@ final class Newcomer extends Role {
 
     @Override
     public Role onCalled(Input.Called called) {
-        calledBy(called.peer());
+        if (called.hasCluster()) {
+            calledBy(called.peer());
+        } else {
+            callers.addHost(called.peer());
+        }
         return this;
     }
 
@@ -374,6 +379,9 @@ final class Newcomer extends Role {
         Configuration configuration = response.configuration();
         Incarnation known = known(server, configuration);
         boolean isLate = response.echo() != 0 && response.echo() != nonce;
+        if (callers.isSilentHost(server.sender()) && !configuration.concerns(server.self)) {
+            return this;
+        }
         calledBy(server.sender());
         boolean isRestored = RestoredMembers.areIn(server.configuration());
         if (isRestored

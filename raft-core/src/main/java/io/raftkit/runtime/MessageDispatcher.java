@@ -156,8 +156,8 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     @Override
     public void met(NodeId peer, ClusterId cluster) {
         otherClusters.met(peer, cluster);
-        if (peers.cluster().equals(ClusterId.NONE) && !cluster.equals(ClusterId.NONE)) {
-            inbox.offer(new Input.Called(peer));
+        if (peers.cluster().equals(ClusterId.NONE)) {
+            inbox.offer(new Input.Called(peer, !cluster.equals(ClusterId.NONE)));
         }
     }
 

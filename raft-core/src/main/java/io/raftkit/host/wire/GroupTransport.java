@@ -243,6 +243,13 @@ final class GroupTransport implements Transport {
         }
     }
 
+    /** A host is connected. Only a replica without a cluster needs to know that. */
+    void called(NodeId host) {
+        if (cluster.equals(ClusterId.NONE)) {
+            deliver(node -> node.met(host, ClusterId.NONE));
+        }
+    }
+
     void congested(NodeId peer) {
         if (peers.contains(peer)) {
             deliver(node -> node.congested(peer));

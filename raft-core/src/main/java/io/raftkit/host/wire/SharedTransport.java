@@ -3,6 +3,7 @@ package io.raftkit.host.wire;
 import io.raftkit.consensus.HostMessage;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.TransportException;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SharedTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTransport.class);
+    private static final int MAX_CALLERS = 1024;
 
     private final Transport transport;
     private final EventLoop raft;
@@ -46,6 +48,9 @@ public final class SharedTransport implements AutoCloseable {
     private volatile Transport.@Nullable Local local;
     private volatile @Nullable Throwable failure;
     private volatile long startedAt;
+
+    /** The servers that are connected to this one, if the transport reports that. */
+    private final Set<NodeId> callers = ConcurrentHashMap.newKeySet();
 
     /** Receives what concerns the host as a whole. Called on any thread; must not block. */
     public interface Listener {
@@ -173,6 +178,7 @@ public final class SharedTransport implements AutoCloseable {
             views.remove(view.group(), view);
             throw new TransportException("the transport of " + self + " has failed: " + cause.getMessage(), cause);
         }
+        callers.forEach(view::called);
     }
 
     void detach(GroupTransport view) {
@@ -219,7 +225,15 @@ public final class SharedTransport implements AutoCloseable {
         }
 
         @Override
+        public void met(NodeId peer, ClusterId cluster) {
+            if (callers.size() < MAX_CALLERS && callers.add(peer)) {
+                views.values().forEach(view -> view.called(peer));
+            }
+        }
+
+        @Override
         public void disconnected(NodeId peer) {
+            callers.remove(peer);
             hosts.forget(peer);
             report(listener -> listener.disconnected(peer));
             views.values().forEach(view -> view.disconnected(peer));
