@@ -16,10 +16,13 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.recovery.Restore;
 import io.raftkit.recovery.Survivor;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.SnapshotStream;
 import io.raftkit.spi.Transport;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -167,6 +170,15 @@ public final class VirtualCluster implements AutoCloseable {
     public void wipe(String id) {
         logs.remove(id);
         snapshots.remove(id);
+    }
+
+    /** Replaces the stores of a stopped node by a backup. */
+    public void restore(Restore node, SnapshotStream backup) throws IOException {
+        MemoryLogStore log = new MemoryLogStore();
+        MemorySnapshotStore store = new MemorySnapshotStore();
+        node.into(log, store, backup, done -> {});
+        logs.put(node.self().id().value(), log);
+        snapshots.put(node.self().id().value(), store);
     }
 
     /** Opens the stores of a stopped node to recover the cluster from them. */

@@ -85,6 +85,7 @@ final class Hosts implements AutoCloseable {
         return RaftServer.builder()
                 .id("n" + number)
                 .members(members.toArray(String[]::new))
+                .set("maxReconnectDelay", members.size() == 1 ? "50ms" : "2s")
                 .directory(directory.resolve("n" + number))
                 .set("segmentBytes", "256KiB")
                 .groups(Hosts::setUp)

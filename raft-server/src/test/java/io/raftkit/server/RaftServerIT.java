@@ -82,6 +82,7 @@ class RaftServerIT {
         return counter()
                 .id("n" + number)
                 .members(members.subList(0, size).toArray(String[]::new))
+                .set("maxReconnectDelay", "50ms")
                 .directory(directory.resolve("n" + number));
     }
 

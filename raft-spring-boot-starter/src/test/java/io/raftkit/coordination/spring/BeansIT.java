@@ -41,6 +41,8 @@ import org.springframework.context.annotation.Bean;
 @Tag("full")
 @Timeout(60)
 class BeansIT {
+    private static final String SHORT_LISTENING = "settings.max-reconnect-delay=50ms";
+
     private static final Protocol<String, String, String> NOTES = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
 
     private final Applications applications = new Applications();
@@ -130,6 +132,7 @@ class BeansIT {
                 Host.class,
                 "id=n1",
                 "members=n1=" + address(),
+                SHORT_LISTENING,
                 "clients=" + port,
                 "client-token-file=" + tokens,
                 "directory=" + directory.resolve("n1"));
@@ -161,7 +164,7 @@ class BeansIT {
 
     @Test
     void stateMachineIsAddedToAnExistingClusterAndSurvivesARestart() {
-        String[] properties = {"id=n1", "members=n1=" + address(), "directory=" + directory};
+        String[] properties = {"id=n1", "members=n1=" + address(), SHORT_LISTENING, "directory=" + directory};
         try (var without = applications.start(Plain.class, properties)) {
             without.getBean(Coordination.class).counter("runs").incrementAndGet();
         }
@@ -242,7 +245,11 @@ class BeansIT {
     @ValueSource(booleans = {false, true})
     void secondBeanDoesNotDropTheStateOfTheFirst(boolean hasSnapshot) {
         String[] properties = {
-            "id=n1", "members=n1=" + address(), "directory=" + directory, "settings.application-version=2"
+            "id=n1",
+            "members=n1=" + address(),
+            SHORT_LISTENING,
+            "directory=" + directory,
+            "settings.application-version=2"
         };
         try (var first = applications.start(Host.class, properties)) {
             assertThat(note(first, "a")).isEqualTo("a");
@@ -287,6 +294,7 @@ class BeansIT {
                 Host.class,
                 "id=n1",
                 "members=n1=" + address(),
+                SHORT_LISTENING,
                 "clients=" + port,
                 "directory=" + directory.resolve("n1"),
                 "tls.bundle=raft",

@@ -36,6 +36,7 @@ class CoordinationAutoConfigurationIT {
         return application.withPropertyValues(
                 "raftkit.coordination.id=n1",
                 "raftkit.coordination.members=n1=127.0.0.1:" + LoopbackPorts.next(),
+                "raftkit.coordination.settings.max-reconnect-delay=50ms",
                 "raftkit.coordination.directory=" + directory);
     }
 

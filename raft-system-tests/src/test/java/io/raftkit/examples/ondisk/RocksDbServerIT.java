@@ -47,7 +47,11 @@ class RocksDbServerIT {
     }
 
     private RaftServer founder(String data) {
-        return server("n1", data).members("n1=" + first).http("127.0.0.1:0").start();
+        return server("n1", data)
+                .members("n1=" + first)
+                .set("maxReconnectDelay", "50ms")
+                .http("127.0.0.1:0")
+                .start();
     }
 
     private RaftServer joiner() {
