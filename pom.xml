@@ -105,6 +105,7 @@
     <shedlock.version>6.6.1</shedlock.version>
     <zstd.version>1.5.7-14</zstd.version>
     <h2.version>2.3.232</h2.version>
+    <sqlite.version>3.53.4.0</sqlite.version>
   </properties>
 
   <dependencyManagement>
@@ -195,6 +196,11 @@
         <groupId>com.h2database</groupId>
         <artifactId>h2-mvstore</artifactId>
         <version>${h2.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial</groupId>
+        <artifactId>sqlite-jdbc</artifactId>
+        <version>${sqlite.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>

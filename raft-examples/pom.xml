@@ -98,6 +98,11 @@
       <artifactId>rocksdbjni</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency> <!-- the database of the example stores on JDBC -->
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -56,6 +56,11 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency> <!-- the database of the example stores on JDBC -->
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency> <!-- the store of MvStoreScores, an example in the docs -->
       <groupId>com.h2database</groupId>
       <artifactId>h2-mvstore</artifactId>

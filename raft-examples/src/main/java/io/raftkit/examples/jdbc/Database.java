@@ -1,0 +1,26 @@
+package io.raftkit.examples.jdbc;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * The database or schema of one store of one node. Holds all that differs between database products; {@link Sqlite} is
+ * an example. Error messages name it by {@code toString()}.
+ */
+public interface Database {
+    /**
+     * Opens a connection in auto-commit mode, which the store keeps until it is closed. The connection must
+     *
+     * <ul>
+     *   <li>commit durably, so that a commit survives a power failure;
+     *   <li>hold a lock that keeps a second store out and ends with the connection, such as an advisory lock.
+     * </ul>
+     *
+     * @throws io.raftkit.error.StorageException if another connection holds the lock
+     */
+    Connection connect() throws SQLException, IOException;
+
+    /** The SQL type for byte arrays of several MiB, such as {@code BLOB}, {@code BYTEA} or {@code LONGBLOB}. */
+    String bytesType();
+}
