@@ -28,6 +28,10 @@ module io.raftkit.core {
             com.google.protobuf;
     exports io.raftkit.machines to
             io.raftkit.client;
+    exports io.raftkit.runtime.identity to
+            io.raftkit.server;
+    exports io.raftkit.runtime.session to
+            io.raftkit.server;
     exports io.raftkit.runtime.state to
             io.raftkit.coordination.spring;
     exports io.raftkit.store to

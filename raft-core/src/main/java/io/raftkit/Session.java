@@ -94,6 +94,17 @@ public final class Session implements AutoCloseable {
     }
 
     /**
+     * Blocks until this session has room for the command, then proposes it like {@link #propose(Bytes)}. Use it for
+     * bulk loads: no command is refused as overloaded while later ones are applied. The wait ends with the session.
+     *
+     * @throws InterruptedException if the thread is interrupted while it waits; the command is not proposed
+     * @throws IllegalStateException on a thread that runs callbacks of the node or client
+     */
+    public CompletableFuture<Bytes> proposeWhenRoom(Bytes command) throws InterruptedException {
+        return session.proposeWhenRoom(command);
+    }
+
+    /**
      * Gives a command its handle without sending it. Needs feature level 2: below it, proposing the command fails with
      * {@code InvalidRequestException}.
      *

@@ -218,7 +218,7 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public List<?> wrappedStateMachines() {
-        return new Parts(parts.values());
+        return new Parts(parts.values(), () -> isShared |= parts.size() > 1);
     }
 
     @Override

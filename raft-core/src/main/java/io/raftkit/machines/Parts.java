@@ -8,9 +8,17 @@ import java.util.List;
 /** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
 public final class Parts extends AbstractList<StateMachine> {
     private final List<Part> parts;
+    private final Runnable share;
 
-    public Parts(Collection<Part> parts) {
+    public Parts(Collection<Part> parts, Runnable share) {
         this.parts = List.copyOf(parts);
+        this.share = share;
+    }
+
+    /** Lets later captures contain all parts, and returns the application version in which all are in force. */
+    public int captureAll() {
+        share.run();
+        return parts.stream().mapToInt(Part::since).max().orElse(0);
     }
 
     @Override

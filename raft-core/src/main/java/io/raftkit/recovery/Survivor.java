@@ -20,6 +20,7 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.StoreCheck;
+import io.raftkit.runtime.identity.MarkedLog;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
@@ -64,9 +65,9 @@ public final class Survivor implements AutoCloseable {
 
     private Survivor(
             GroupId group, NodeId self, LogStore log, SnapshotStore snapshots, @Nullable ApplicationState onDisk) {
-        this.log = log;
+        this.log = MarkedLog.of(log);
         this.snapshots = snapshots;
-        this.offline = new OfflineLog(log);
+        this.offline = new OfflineLog(this.log);
         try {
             StatePosition position = onDisk == null ? null : StatePosition.of(onDisk);
             long stateIndex = StoreCheck.indexOfOwn(position, group, self);

@@ -1,5 +1,6 @@
 package io.raftkit.runtime;
 
+import io.raftkit.runtime.identity.MarkedLog;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.snapshot.SnapshotSchedule;
 import io.raftkit.runtime.state.ApplicationState;
@@ -22,6 +23,10 @@ public record NodePorts(
         NodeListener listener,
         Admission admission,
         Hosting hosting) {
+    public NodePorts {
+        log = MarkedLog.of(log);
+    }
+
     /** Which of the stores outlast the process. */
     public Durability durability() {
         return Durability.of(log, snapshots, application.isOnDisk());

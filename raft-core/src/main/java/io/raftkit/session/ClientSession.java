@@ -196,6 +196,21 @@ public final class ClientSession {
         return withoutAddress(answer);
     }
 
+    public CompletableFuture<Bytes> proposeWhenRoom(Bytes content) throws InterruptedException {
+        RequestFuture.requireMayWait(isOwnThread, "proposeWhenRoom()");
+        Bytes command = addressed(content);
+        link.check(command);
+        Answer answer = new Answer();
+        RaftException refusal;
+        synchronized (this) {
+            while (end == null && !window.hasRoomFor(command, link.maxPendingBytes())) {
+                wait();
+            }
+            refusal = admit(command, 0, answer);
+        }
+        return withoutAddress(sendUnless(refusal, answer));
+    }
+
     /** Checks a command, and numbers it without giving it a place in the order of the session. */
     public long ticketFor(Bytes command) {
         link.check(addressed(command));
@@ -225,7 +240,10 @@ public final class ClientSession {
         Bytes command = addressed(content);
         link.check(command);
         Answer answer = new Answer();
-        RaftException refusal = admit(command, ticket, answer);
+        return sendUnless(admit(command, ticket, answer), answer);
+    }
+
+    private Answer sendUnless(@Nullable RaftException refusal, Answer answer) {
         if (refusal == null) {
             sendAll();
             retransmission.begin();
@@ -240,7 +258,8 @@ public final class ClientSession {
             return end.get();
         }
         if (!window.hasRoomFor(command, link.maxPendingBytes())) {
-            return new OverloadedException(window.size() + " commands of this session are pending");
+            return new OverloadedException(
+                    window.size() + " commands of this session are pending: proposeWhenRoom waits for room");
         }
         answer.command = window.add(command, ticket, answer);
         return null;
@@ -315,6 +334,7 @@ public final class ClientSession {
     private synchronized boolean decided(Attempt sent, long index) {
         boolean isFirst = !sent.command.isDecided;
         window.decided(sent.command);
+        notifyAll(); // producers wait for room
         if (window.isNarrowed()) {
             sendMore(sent);
         }
@@ -410,6 +430,7 @@ public final class ClientSession {
             }
             end = ofLater;
             unanswered = window.removeAll();
+            notifyAll();
             ended = List.copyOf(awaitingEnd);
         }
         link.forget(stop);

@@ -12,8 +12,10 @@ import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +126,18 @@ final class Sessions {
             limit(next, maxWait);
         }
         return next;
+    }
+
+    /** Waits for a session behind the commands that do, and then for room in it. */
+    CompletableFuture<Bytes> proposeWhenRoom(Bytes command) throws InterruptedException {
+        RequestFuture.requireMayWait(link::isOwnThread, "proposeWhenRoom()");
+        try {
+            return submit(Bytes.EMPTY, null, (opened, waited) -> CompletableFuture.completedFuture(opened))
+                    .get()
+                    .proposeWhenRoom(command);
+        } catch (ExecutionException e) {
+            return RequestFuture.failed(link::isOwnThread, Objects.requireNonNull(e.getCause()));
+        }
     }
 
     private synchronized @Nullable Session present() {

@@ -46,6 +46,14 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
     }
 
     /**
+     * Blocks until there is a session with room for the command, then proposes it. See {@link Session#proposeWhenRoom}.
+     * Stop a bulk load at the first future that fails: after an expiry, later commands go into a new session.
+     */
+    public CompletableFuture<R> proposeWhenRoom(C command) throws InterruptedException {
+        return result(sessions.proposeWhenRoom(protocol.commands().encode(command)));
+    }
+
+    /**
      * Gives a command its handle without sending it, as soon as there is a session. The command belongs to that
      * session. See {@link Session#prepare}.
      */

@@ -10,17 +10,21 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.recovery.Restore;
+import io.raftkit.runtime.session.ImportedState;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.snapshot.SnapshotArchive;
+import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
+import io.raftkit.spi.StateMachine;
 import io.raftkit.storage.mapdb.MapDbLogStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -59,6 +63,29 @@ public final class Backups {
         try (SnapshotStream backup = await(cluster.backup())) {
             long total = backup.snapshot().sizeBytes();
             return SnapshotArchive.save(backup, file, done -> progress.update(done, total));
+        }
+    }
+
+    /**
+     * Makes a backup of a state machine that you have filled with existing data. {@linkplain #restore Restore} it, and
+     * start the servers with empty state machines. Needs space for two copies of the state beside {@code file}.
+     *
+     * @param filled on the heap or on disk, and not in use by a node. It is not closed
+     * @throws IOException if the file exists or cannot be written
+     */
+    public static Snapshot create(StateMachine filled, Path file, Progress progress) throws IOException {
+        if (Files.exists(file)) {
+            throw new FileAlreadyExistsException(file.toString());
+        }
+        Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        Path temporary = Files.createTempDirectory(parent, file.getFileName() + ".");
+        try (SnapshotStore store = FileSnapshotStore.open(temporary)) {
+            Snapshot state = ImportedState.write(filled, store, System.currentTimeMillis());
+            try (SnapshotStream backup = new SnapshotStream(state, store.open(state))) {
+                return SnapshotArchive.save(backup, file, done -> progress.update(done, state.sizeBytes()));
+            }
+        } finally {
+            ServerDirectory.delete(temporary);
         }
     }
 

@@ -4,10 +4,14 @@ import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
+import io.raftkit.recovery.Stores;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.settings.ApplicationSpec;
 import io.raftkit.server.settings.ServerSpec;
+import io.raftkit.snapshot.FileSnapshotStore;
+import io.raftkit.storage.mapdb.MapDbLogStore;
 import io.raftkit.transport.netty.HostPort;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +76,13 @@ public final class RaftServer implements AutoCloseable {
     /** Creates a builder without settings. */
     public static RaftServerBuilder builder() {
         return new RaftServerBuilder();
+    }
+
+    /** The default log and snapshots in the data directory of a stopped server, to {@link Stores#moveTo move} them. */
+    public static Stores storesIn(Path directory) {
+        return Stores.of(
+                () -> MapDbLogStore.open(directory.resolve("log")),
+                () -> FileSnapshotStore.open(directory.resolve("snapshots")));
     }
 
     /** Its thread begins with the first task. */

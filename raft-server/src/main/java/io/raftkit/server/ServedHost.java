@@ -65,6 +65,7 @@ final class ServedHost implements Served {
     private final ServedGroups groups;
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
     private final @Nullable ServerDirectory directory;
+    private @Nullable RaftHostBuilder given;
     private volatile @Nullable Running running;
     private volatile @Nullable HostMetrics metrics;
 
@@ -83,12 +84,16 @@ final class ServedHost implements Served {
         this.admission = security.admission(host -> false);
         this.groups = new ServedGroups(spec.id(), spec.application().routes());
         StoreSpec.Directory wanted = spec.stores().directory();
-        this.directory = wanted == null ? null : directory(spec, wanted, application.setup());
+        this.directory = wanted == null ? null : directory(wanted, application.setup());
     }
 
-    private static ServerDirectory directory(ServerSpec spec, StoreSpec.Directory wanted, Object setup) {
+    private ServerDirectory directory(StoreSpec.Directory wanted, Object setup) {
         return spec.spelling().refusingAs(StorageException::new, () -> {
-            ServerDirectory opened = ServerDirectory.openForHost(wanted.path(), spec.id(), wanted.allowsForeignFiles());
+            ServerDirectory opened = ServerDirectory.openForHost(
+                    wanted.path(),
+                    spec.id(),
+                    file -> wanted.allowsForeignFiles()
+                            || givenBuilder().givenParts().contains("log"));
             try {
                 return wanted.claim(opened, setup);
             } catch (RuntimeException e) {
@@ -135,13 +140,22 @@ final class ServedHost implements Served {
         health.catchUpOn(timer);
     }
 
+    /** Runs {@code host(..)} once: at the start, or before if unknown files may be those of its log. */
+    private synchronized RaftHostBuilder givenBuilder() {
+        if (given == null) {
+            given = RaftHost.builder();
+            StoreSpec.Directory wanted = spec.stores().directory();
+            if (wanted != null) {
+                given.directory(wanted.path());
+            }
+            application.host().accept(given);
+        }
+        return given;
+    }
+
     /** The application's parts replace those of the server. */
     private RaftHostBuilder withStoresAndLimits() {
-        RaftHostBuilder builder = RaftHost.builder();
-        if (directory != null) {
-            builder.directory(directory.path());
-        }
-        application.host().accept(builder);
+        RaftHostBuilder builder = givenBuilder();
         spec.warningsAbout(builder).forEach(line -> LOG.warn("{}: {}", name(), line));
         if (!builder.givenParts().contains("log")) {
             builder.log(

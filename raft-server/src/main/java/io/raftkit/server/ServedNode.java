@@ -70,8 +70,8 @@ final class ServedNode implements Served {
         ServerDirectory directory = directory();
         FormerMembers former = new FormerMembers(directory == null ? null : directory.removed());
         events = new NodeEvents(plan, former);
-        StateMachine machine = stateMachine(lone, directory);
         LogStore log = log(spec.stores(), directory);
+        StateMachine machine = stateMachine(lone, directory);
         SnapshotStore snapshots = snapshots(spec.stores(), directory);
         RaftNodeBuilder builder = lone.builder()
                 .stateMachine(machine)
@@ -137,14 +137,18 @@ final class ServedNode implements Served {
         return machine;
     }
 
-    private static LogStore log(StoreSpec stores, @Nullable ServerDirectory directory) {
-        if (stores.ownLog() != null) {
-            return stores.ownLog();
+    static LogStore log(StoreSpec stores, @Nullable ServerDirectory directory) {
+        if (directory == null) {
+            return Objects.requireNonNullElseGet(stores.ownLog(), MemoryLogStore::new);
         }
-        return directory == null ? new MemoryLogStore() : MapDbLogStore.open(directory.log(), stores.logOptions());
+        if (stores.ownLog() != null) {
+            return directory.binding().guard(stores.ownLog());
+        }
+        directory.binding().requireDefaultLog();
+        return directory.binding().guard(MapDbLogStore.open(directory.log(), stores.logOptions()));
     }
 
-    private static SnapshotStore snapshots(StoreSpec stores, @Nullable ServerDirectory directory) {
+    static SnapshotStore snapshots(StoreSpec stores, @Nullable ServerDirectory directory) {
         if (stores.ownSnapshots() != null) {
             return stores.ownSnapshots();
         }

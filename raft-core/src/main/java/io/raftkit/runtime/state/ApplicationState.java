@@ -126,6 +126,15 @@ public final class ApplicationState {
         named.forEach(parts -> parts.resetUnlessInForce(applicationVersion));
     }
 
+    /**
+     * Lets later captures contain the named state machines that no command has reached.
+     *
+     * @return the application version in which all of them are in force
+     */
+    public int captureAllParts() {
+        return named.stream().mapToInt(Parts::captureAll).max().orElse(0);
+    }
+
     /** Notes that the state machine holds the state of a node from now on. */
     public void markUsed() {
         layers.forEach(UsedStateMachines::add);

@@ -81,7 +81,8 @@ public record StoreSpec(
     private static Directory directory(GivenSettings given, Path path) {
         return new Directory(
                 path,
-                given.get(Settings.FOREIGN_FILES),
+                // The files of the application's stores may have any names.
+                given.get(Settings.FOREIGN_FILES) || given.has(Settings.LOG) || given.has(Settings.SNAPSHOTS),
                 given.get(Settings.APPLICATION_NAME),
                 given.get(Settings.FORMER_MACHINE));
     }

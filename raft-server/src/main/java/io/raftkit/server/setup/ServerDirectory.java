@@ -3,6 +3,7 @@ package io.raftkit.server.setup;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.runtime.identity.LogBinding;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
@@ -11,9 +12,11 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -42,6 +45,9 @@ public final class ServerDirectory implements AutoCloseable {
     private static final Set<String> IGNORED_FILES =
             Set.of("lock", "owner.new", "lost+found", "#snapshot", "System Volume Information", "$RECYCLE.BIN");
 
+    /** Each may be a mounted disk. */
+    private static final Set<String> STORES = Set.of("log", "snapshots", "state", "groups");
+
     private final Path path;
     private final DirectoryLock lock;
 
@@ -58,12 +64,17 @@ public final class ServerDirectory implements AutoCloseable {
      * @throws BadInputException if it belongs to another node, is in use, or cannot be written
      */
     public static ServerDirectory open(Path path, NodeId id, boolean allowsForeignFiles) {
-        return open(path, PREFIX + id, allowsForeignFiles);
+        return open(path, PREFIX + id, name -> allowsForeignFiles);
     }
 
     /** Like {@link #open(Path, NodeId, boolean)}, for a host of groups. A lone node refuses this directory. */
     public static ServerDirectory openForHost(Path path, NodeId id, boolean allowsForeignFiles) {
-        return open(path, HOST + id, allowsForeignFiles);
+        return openForHost(path, id, name -> allowsForeignFiles);
+    }
+
+    /** Asks {@code isAllowed} for each unknown file in a new directory. */
+    public static ServerDirectory openForHost(Path path, NodeId id, Predicate<String> isAllowed) {
+        return open(path, HOST + id, isAllowed);
     }
 
     /**
@@ -77,7 +88,9 @@ public final class ServerDirectory implements AutoCloseable {
         try {
             OwnerFile last = OwnerFile.in(path);
             OwnerFile next = last.usedBy(machine, application);
-            if (Files.exists(log()) || !last.application().isEmpty()) {
+            if (Files.exists(log())
+                    || Files.exists(binding().file())
+                    || !last.application().isEmpty()) {
                 last.requireSameApplication(path, machine, application, former);
             }
             if (!next.equals(last)) {
@@ -98,11 +111,25 @@ public final class ServerDirectory implements AutoCloseable {
      * @throws BadInputException if the directory contains data, is in use, or cannot be written
      */
     public static ServerDirectory openForImport(Path path) {
-        ServerDirectory directory = open(path, UNFINISHED, false);
+        return openForImport(path, false, Set.of());
+    }
+
+    /**
+     * Like {@link #openForImport(Path)}, for a server that may have stores of its own.
+     *
+     * @param replaced the subdirectories whose default stores it does not use; they stay as they are
+     */
+    public static ServerDirectory openForImport(Path path, boolean allowsForeignFiles, Set<String> replaced) {
+        List<String> used =
+                STORES.stream().filter(name -> !replaced.contains(name)).toList();
+        ServerDirectory directory = open(path, UNFINISHED, name -> allowsForeignFiles && !used.contains(name));
         try {
-            delete(directory.log());
-            delete(directory.snapshots());
-            delete(directory.state());
+            DurableFiles.delete(directory.binding().file());
+            for (String name : used) {
+                for (Path file : contentOf(path.resolve(name))) {
+                    delete(file);
+                }
+            }
             return directory;
         } catch (IOException e) {
             directory.close();
@@ -116,7 +143,7 @@ public final class ServerDirectory implements AutoCloseable {
         OwnerFile.of(PREFIX + id).writeTo(path);
     }
 
-    private static ServerDirectory open(Path path, String owner, boolean allowsForeignFiles) {
+    private static ServerDirectory open(Path path, String owner, Predicate<String> isAllowed) {
         if (path.toString().isEmpty()) {
             throw BadInputException.of("the name of the data directory is empty: set it with {directory}");
         }
@@ -129,11 +156,11 @@ public final class ServerDirectory implements AutoCloseable {
                     path.toAbsolutePath());
         });
         try {
-            requireOwner(path, owner, allowsForeignFiles);
+            requireOwner(path, owner, isAllowed);
             DurableFiles.createDirectories(path);
             ServerDirectory directory = new ServerDirectory(path, lock(path));
             try {
-                requireOwner(path, owner, allowsForeignFiles);
+                requireOwner(path, owner, isAllowed);
                 directory.claim(owner);
                 warnIfReadable(path, "chmod 700 " + path);
                 return directory;
@@ -174,6 +201,11 @@ public final class ServerDirectory implements AutoCloseable {
         return path.resolve("log");
     }
 
+    /** Knows the log of this directory. */
+    public LogBinding binding() {
+        return new LogBinding(path);
+    }
+
     /** The ids of nodes that were removed from the cluster. */
     public Path removed() {
         return path.resolve("removed");
@@ -198,7 +230,7 @@ public final class ServerDirectory implements AutoCloseable {
         }
     }
 
-    private static void requireOwner(Path path, String owner, boolean allowsForeignFiles) throws IOException {
+    private static void requireOwner(Path path, String owner, Predicate<String> isAllowed) throws IOException {
         if (!Files.isDirectory(path)) {
             return;
         }
@@ -228,9 +260,9 @@ public final class ServerDirectory implements AutoCloseable {
                         described(actual),
                         described(owner));
             }
-        } else if (!allowsForeignFiles) {
+        } else {
             List<String> foreign =
-                    names(path).stream().filter(ServerDirectory::isForeign).toList();
+                    foreignIn(path).stream().filter(isAllowed.negate()).toList();
             if (!foreign.isEmpty()) {
                 throw BadInputException.of(
                         "{} contains files of another program, such as '{}': name an empty or new directory"
@@ -287,6 +319,30 @@ public final class ServerDirectory implements AutoCloseable {
         }
     }
 
+    private static List<String> foreignIn(Path path) throws IOException {
+        List<String> foreign = new ArrayList<>();
+        for (String name : names(path)) {
+            Path entry = path.resolve(name);
+            if (isForeign(name)
+                    && !(STORES.contains(name)
+                            && Files.isDirectory(entry)
+                            && contentOf(entry).isEmpty())) {
+                foreign.add(name);
+            }
+        }
+        return foreign;
+    }
+
+    /** The entries of a store's directory, without those that a new disk has. */
+    private static List<Path> contentOf(Path store) throws IOException {
+        return Files.isDirectory(store)
+                ? names(store).stream()
+                        .filter(ServerDirectory::isForeign)
+                        .map(store::resolve)
+                        .toList()
+                : List.of();
+    }
+
     /** File systems and their tools add hidden entries, such as {@code .snapshot}. */
     private static boolean isForeign(String name) {
         return !name.startsWith(".") && !name.startsWith(ASIDE) && !IGNORED_FILES.contains(name);
@@ -299,7 +355,7 @@ public final class ServerDirectory implements AutoCloseable {
     public Path setAside(String name) throws IOException {
         Path aside = path.resolve(ASIDE + name);
         DurableFiles.createDirectories(aside);
-        for (Path file : List.of(path.resolve(OWNER), log(), snapshots(), state(), removed())) {
+        for (Path file : List.of(path.resolve(OWNER), binding().file(), log(), snapshots(), state(), removed())) {
             if (Files.exists(file)) {
                 DurableFiles.rename(file, aside.resolve(file.getFileName()));
             }
@@ -332,6 +388,7 @@ public final class ServerDirectory implements AutoCloseable {
 
     private void claim(String owner) throws IOException {
         if (!Files.exists(path.resolve(OWNER))) {
+            DurableFiles.delete(binding().file()); // "rm -r *" leaves hidden files
             OwnerFile.of(owner).writeTo(path);
         }
     }

@@ -73,6 +73,8 @@ public final class Boundaries {
                     "transport.netty.tls.PlainText"),
             "raft-server",
             Set.of(
+                    "runtime.identity.*",
+                    "runtime.session.ImportedState",
                     "client.access.*",
                     "client.admin.*",
                     "client.backup.*",

@@ -38,8 +38,8 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, TYPED);
     static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, LIBRARIES);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
-    static final Layer SERVER =
-            layer("server..", MODEL, ERROR, SPI, API, RECOVERY, MEMORY, NETTY, CLIENT, MAPDB, SNAPSHOT, METRICS);
+    static final Layer SERVER = layer(
+            "server..", MODEL, ERROR, SPI, RUNTIME, API, RECOVERY, MEMORY, NETTY, CLIENT, MAPDB, SNAPSHOT, METRICS);
     static final Layer COORDINATION =
             layer("coordination", SERVER, MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);
     static final Layer STARTER =

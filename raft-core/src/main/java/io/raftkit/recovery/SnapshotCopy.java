@@ -1,0 +1,89 @@
+package io.raftkit.recovery;
+
+import io.raftkit.model.Configuration;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Snapshot;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.SnapshotStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The part of a {@link StoreMove} that copies and verifies the snapshots. The source keeps its own. */
+record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopy.class);
+
+    void run(RecoveredLog log) throws IOException {
+        if (from.snapshots.equals(to.snapshots)) {
+            return;
+        }
+        try (SnapshotStore source = from.snapshots.get()) {
+            source.claim(group, self);
+            Optional<Snapshot> latest;
+            try (SnapshotStore target = to.snapshots.get()) {
+                if (source.isDurable() && !target.isDurable()) {
+                    throw StoreMove.refusal(self, "the target's snapshots are not durable");
+                }
+                target.claim(group, self);
+                latest = copy(source, target, log);
+            }
+            try (SnapshotStore target = to.snapshots.get()) {
+                target.claim(group, self);
+                verify(target, latest.orElse(null));
+            }
+        }
+    }
+
+    /** Returns the snapshot that must now be the target's latest. */
+    private Optional<Snapshot> copy(SnapshotStore source, SnapshotStore target, RecoveredLog log) throws IOException {
+        List<Snapshot> all = source.list();
+        // Not the log's incarnation, which would vouch for snapshots that the node must refuse.
+        target.recordIncarnation(all.isEmpty() ? log.incarnation() : source.incarnationOf(all.get(0)));
+        Optional<Snapshot> present = target.latest();
+        if (present.isPresent() && !all.contains(present.get()) && !isOwn(present.get(), all, log)) {
+            throw StoreMove.refusal(self, "the target has the snapshots of another log: name an empty store");
+        }
+        long first = present.map(Snapshot::index).orElse(0L);
+        List<Snapshot> wanted =
+                all.stream().filter(each -> each.index() >= first).toList();
+        for (int age = wanted.size() - 1; age >= 0; age--) {
+            Snapshot snapshot = wanted.get(age);
+            try (SnapshotStream stream = new SnapshotStream(snapshot, source.open(snapshot));
+                    SnapshotStore.Writer writer = target.begin(snapshot.metadata())) {
+                stream.copyTo(writer, done -> {});
+            } catch (IOException e) {
+                if (age == 0) {
+                    throw e;
+                }
+                LOG.info("{}/{}: the older snapshot up to {} is not moved", group, self, snapshot.lastIncluded(), e);
+            }
+        }
+        return wanted.stream().findFirst().or(() -> present);
+    }
+
+    /** Whether the node has left this snapshot behind in an earlier move. */
+    private boolean isOwn(Snapshot left, List<Snapshot> all, RecoveredLog log) {
+        Configuration configuration = left.metadata().configuration();
+        boolean isOfCluster = all.stream()
+                .anyMatch(each -> each.metadata().configuration().clusterId().equals(configuration.clusterId()));
+        return left.index() <= log.lastIndex() && (isOfCluster || configuration.names(self, log.incarnation()));
+    }
+
+    private void verify(SnapshotStore target, @Nullable Snapshot latest) throws IOException {
+        if (!target.latest().equals(Optional.ofNullable(latest))) {
+            throw StoreMove.refusal(self, "the target has not kept a snapshot: test it with SnapshotStoreContract");
+        }
+        for (Snapshot snapshot : target.list()) {
+            try (InputStream state = SnapshotStore.verified(snapshot, target.open(snapshot))) {
+                state.transferTo(OutputStream.nullOutputStream());
+            }
+        }
+    }
+}

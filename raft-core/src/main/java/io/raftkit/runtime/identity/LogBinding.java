@@ -1,0 +1,109 @@
+package io.raftkit.runtime.identity;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.LogStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ties a directory to a log, wherever that is stored, by a file with the log's incarnation. With any other log, a node
+ * would serve other data, or begin an empty cluster.
+ */
+public record LogBinding(Path directory) implements MarkedLog.Check {
+    private static final Logger LOG = LoggerFactory.getLogger(LogBinding.class);
+
+    /** Hidden, so that earlier releases do not take it for the file of another program. */
+    public Path file() {
+        return directory.resolve(".log-incarnation");
+    }
+
+    /** The incarnation in the file; empty before the first start. */
+    public Optional<String> recorded() {
+        return read(file());
+    }
+
+    /** The file in which the default log names its incarnation; empty if the directory has no such log. */
+    public Optional<String> identityOfDefaultLog() {
+        Path log = directory.resolve("log");
+        return read(log.resolve("identity")).or(() -> read(log.resolve("setting-aside")));
+    }
+
+    /** Returns {@code log} with this check. One in memory is checked at once: it has a new incarnation each time. */
+    public LogStore guard(LogStore log) {
+        if (log.isDurable()) {
+            return new MarkedLog(log, this);
+        }
+        if (recorded().isPresent() || identityOfDefaultLog().isPresent()) {
+            throw mismatch("the node has a log in memory");
+        }
+        return log;
+    }
+
+    /** Refuses to create the default log in a directory that has had a log. */
+    public void requireDefaultLog() {
+        if (recorded().isPresent() && identityOfDefaultLog().isEmpty()) {
+            throw mismatch("there is no log in " + directory.resolve("log"));
+        }
+    }
+
+    @Override
+    public Incarnation incarnationFor(RecoveredLog log) {
+        String found = log.incarnation().toString();
+        Optional<String> recorded = recorded();
+        if (recorded.equals(Optional.of(found))) {
+            return log.incarnation();
+        }
+        // A store that has set a damaged log aside says so. Earlier releases, and a restore, leave no file.
+        boolean fits = recorded.isPresent()
+                ? log.former() != null
+                        && (log.lastIndex() == 0
+                                || recorded.get().equals(log.former().toString()))
+                : log.lastIndex() > 0 || identityOfDefaultLog().orElse(found).contains(found);
+        if (!fits) {
+            throw mismatch("the node's log " + (log.isEmpty() ? "is empty" : "has the incarnation " + found));
+        }
+        record(log.incarnation());
+        return log.incarnation();
+    }
+
+    /** Writes the file. A full disk must not stop a start, so a failure leaves that to the next one. */
+    public void record(Incarnation incarnation) {
+        try {
+            DurableFiles.createDirectories(directory);
+            DurableFiles.write(file(), Bytes.utf8(incarnation + "\n"));
+        } catch (IOException e) {
+            LOG.warn("cannot write {}: {}", file(), e.toString());
+        }
+    }
+
+    private StorageException mismatch(String found) {
+        String own = recorded()
+                .map(id -> "with the incarnation " + Endpoint.printable(id))
+                .orElse("in " + directory.resolve("log"));
+        return new StorageException(directory + " belongs to the log " + own + ", but " + found
+                + ". Nothing was changed: start with that log, or move it to the new store with Stores.moveTo."
+                + " If it is lost, empty the directory, and re-add the node as a learner");
+    }
+
+    /** The text of a small file, if that exists. */
+    public static Optional<String> read(Path file) {
+        try {
+            return Files.exists(file)
+                    ? Optional.of(new String(Files.readAllBytes(file), UTF_8).strip())
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw new StorageException("cannot read " + file + ": " + e, e);
+        }
+    }
+}

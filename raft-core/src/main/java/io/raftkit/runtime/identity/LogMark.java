@@ -1,0 +1,124 @@
+package io.raftkit.runtime.identity;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.model.HardState;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RecoveredLog;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A fact about a log that is stored in place of its vote. Term and vote are the only values that every store, also one
+ * written for 0.1.0, replaces atomically and in order with its entries. See ADR 0053, and {@code docs/FORMATS.md}.
+ *
+ * <p>The marks that bar a log have term 0. Releases that know no marks refuse such a log too, because its entries have
+ * higher terms.
+ */
+public sealed interface LogMark {
+    /** The kind, a UUID in Base64, and the rest. */
+    Pattern FORMAT = Pattern.compile("_rk([icm])([\\w-]{22})(.*)");
+
+    int UUID_LENGTH = 22;
+    int MAX_VOTE_LENGTH = 38;
+
+    /** The term and vote to store. */
+    HardState encode();
+
+    /** The log is in use, with another incarnation than its store has drawn. */
+    record Inherited(Incarnation incarnation, HardState state) implements LogMark {
+        @Override
+        public HardState encode() {
+            return new HardState(state.term(), NodeId.of("_rki" + text(incarnation.value()) + text(state.votedFor())));
+        }
+    }
+
+    /** The log is the target of a move that has not ended. */
+    record Copying(UUID move, @Nullable NodeId vote) implements LogMark {
+        @Override
+        public HardState encode() {
+            return new HardState(0, NodeId.of("_rkc" + text(move) + text(vote)));
+        }
+    }
+
+    /** The log was replaced by the verified copy that {@code move} has made. */
+    record Moved(UUID move, Incarnation incarnation, long term) implements LogMark {
+        @Override
+        public HardState encode() {
+            String rest = text(incarnation.value()) + Long.toString(term, Character.MAX_RADIX);
+            return new HardState(0, NodeId.of("_rkm" + text(move) + rest));
+        }
+    }
+
+    /** The mark of a log as its store has recovered it; null if it has none. */
+    static @Nullable LogMark of(RecoveredLog stored) {
+        HardState state = stored.hardState();
+        Matcher mark = FORMAT.matcher(Objects.toString(state.votedFor(), ""));
+        if (!mark.matches()) {
+            return null;
+        }
+        UUID id = uuid(mark.group(2));
+        String rest = mark.group(3);
+        NodeId vote = rest.isEmpty() ? null : NodeId.of(rest);
+        return switch (mark.group(1)) {
+            case "i" -> new Inherited(new Incarnation(id), new HardState(state.term(), vote));
+            case "c" -> new Copying(id, vote);
+            default ->
+                new Moved(
+                        id,
+                        new Incarnation(uuid(rest.substring(0, UUID_LENGTH))),
+                        Long.parseLong(rest.substring(UUID_LENGTH), Character.MAX_RADIX));
+        };
+    }
+
+    /**
+     * The log with the incarnation and the vote of its node.
+     *
+     * @throws StorageException if a move has barred it
+     */
+    static RecoveredLog usable(RecoveredLog stored, NodeId self) {
+        LogMark mark = of(stored);
+        if (mark instanceof Moved) {
+            throw new StorageException(self + ": this log was moved to another store, and is out of date: use that"
+                    + " store, or move the log back with Stores.moveTo. If the move was interrupted, repeat it");
+        }
+        if (mark instanceof Copying) {
+            throw new StorageException(self + ": this log is the target of a move that was interrupted: repeat"
+                    + " Stores.moveTo with the same stores");
+        }
+        if (mark instanceof Inherited own) {
+            return new RecoveredLog(
+                    own.incarnation(),
+                    null,
+                    own.state(),
+                    stored.base(),
+                    stored.termStarts(),
+                    stored.lastIndex(),
+                    stored.lastTimestamp(),
+                    stored.configurations());
+        }
+        return stored;
+    }
+
+    /** A vote that does not fit becomes one for no member. That is safe: the node grants none in this term. */
+    private static String text(@Nullable NodeId vote) {
+        String id = Objects.toString(vote, "");
+        return id.length() <= MAX_VOTE_LENGTH ? id : "_rk-voted";
+    }
+
+    private static String text(UUID id) {
+        byte[] bytes = new byte[2 * Long.BYTES];
+        ByteBuffer.wrap(bytes).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+
+    private static UUID uuid(String text) {
+        ByteBuffer bytes = ByteBuffer.wrap(Base64.getUrlDecoder().decode(text));
+        return new UUID(bytes.getLong(), bytes.getLong());
+    }
+}

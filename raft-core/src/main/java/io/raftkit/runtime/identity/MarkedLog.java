@@ -1,0 +1,102 @@
+package io.raftkit.runtime.identity;
+
+import io.raftkit.error.StorageException;
+import io.raftkit.model.HardState;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.LogId;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogStore.Context;
+import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.RiskSource;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** A log store as a node sees it: refuses a barred log, and hides and keeps an inherited incarnation. */
+public final class MarkedLog implements LogStore, RiskSource {
+    /** Examines a log after it is opened, and before anything is written. */
+    @FunctionalInterface
+    public interface Check {
+        /**
+         * Returns the incarnation of the log to go on with it, or a new one to empty it.
+         *
+         * @throws StorageException to refuse the log
+         */
+        Incarnation incarnationFor(RecoveredLog log);
+    }
+
+    private final LogStore store;
+    private final Check check;
+
+    /** Null if the node has the incarnation that the store has drawn. */
+    private volatile @Nullable Incarnation inherited;
+
+    public MarkedLog(LogStore store, Check check) {
+        this.store = store;
+        this.check = check;
+    }
+
+    /** Wraps a store, unless it is wrapped already. */
+    public static LogStore of(LogStore store) {
+        return store instanceof MarkedLog ? store : new MarkedLog(store, RecoveredLog::incarnation);
+    }
+
+    @Override
+    public RecoveredLog recover(Context context) {
+        RecoveredLog stored = store.recover(context);
+        RecoveredLog log = LogMark.usable(stored, context.self());
+        Incarnation incarnation = check.incarnationFor(log);
+        inherited = incarnation.equals(stored.incarnation()) ? null : incarnation;
+        if (incarnation.equals(log.incarnation())) {
+            return log;
+        }
+        // Writes are ordered: these are durable before the node promises anything, and their failure fails the next.
+        var unused = store.reset(LogId.ZERO);
+        unused = write(new LogWrite(HardState.INITIAL, LogWrite.NO_TRUNCATION, List.of()));
+        return new RecoveredLog.Scan(incarnation, LogId.ZERO).finish();
+    }
+
+    @Override
+    public CompletionStage<Void> write(LogWrite write) {
+        HardState state = write.hardState();
+        Incarnation incarnation = inherited;
+        if (state == null || incarnation == null) {
+            return store.write(write);
+        }
+        HardState marked = new LogMark.Inherited(incarnation, state).encode();
+        return store.write(new LogWrite(marked, write.truncateAfter(), write.entries()));
+    }
+
+    @Override
+    public CompletionStage<Void> reset(LogId lastIncluded) {
+        return store.reset(lastIncluded);
+    }
+
+    @Override
+    public List<LogEntry> read(long after, long upTo, long maxBytes) {
+        return store.read(after, upTo, maxBytes);
+    }
+
+    @Override
+    public void compact(LogId upTo) {
+        store.compact(upTo);
+    }
+
+    @Override
+    public boolean isDurable() {
+        return store.isDurable();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(store);
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

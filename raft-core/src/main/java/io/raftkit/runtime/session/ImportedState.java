@@ -1,0 +1,48 @@
+package io.raftkit.runtime.session;
+
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
+import io.raftkit.model.LogId;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Snapshot;
+import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Makes a snapshot of a state machine that no node has filled. */
+public final class ImportedState {
+    /** Not entry 1: a node that joins would take a configuration there for that of a cluster that it helps to found. */
+    private static final LogId POSITION = new LogId(1, 2);
+
+    private ImportedState() {}
+
+    /** Writes the state without sessions, as the snapshot of a cluster that has never run. */
+    public static Snapshot write(StateMachine machine, SnapshotStore store, long timestamp) throws IOException {
+        ApplicationState application = ApplicationState.of(machine);
+        Levels levels = new Levels(Levels.NEWEST, application.captureAllParts());
+        List<Member> members = List.of(new Member(NodeId.of("import"), "import", new Incarnation(UUID.randomUUID())));
+        Configuration configuration = new Configuration(ClusterId.of(members), members, List.of(), 0, levels);
+        Optional<DurableStateMachine> durable = application.durable();
+        if (durable.isPresent()) { // it captures only what it has committed
+            durable.get().commit(application.storedPosition()).finish();
+        }
+        try (StateMachine.Capture capture = SnapshotContent.capture(new SessionTable(), machine.capture(), levels);
+                SnapshotStore.Writer writer =
+                        store.begin(new SnapshotMetadata(POSITION, POSITION.index(), configuration, timestamp))) {
+            try (OutputStream target = writer.output()) {
+                capture.writeTo(target);
+            }
+            return writer.commit();
+        }
+    }
+}
