@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -41,8 +42,12 @@ public final class GroupBuilder {
     private final RaftNodeBuilder node;
     private @Nullable FirstMembers members;
     private GroupPlan.@Nullable Source<StateMachine> stateMachine;
-    private @Nullable LogStore log;
+    private GroupPlan.@Nullable Source<LogStore> log;
     private GroupPlan.@Nullable Source<SnapshotStore> snapshots;
+    private @Nullable Runnable onRemoval;
+
+    /** Whether the host's {@code groups(..)} has set the stores, and so can create them again. */
+    private boolean hasStoresOfSetup;
 
     GroupBuilder(RaftHost host, HostSettings settings, GroupId group) {
         this.host = host;
@@ -102,16 +107,36 @@ public final class GroupBuilder {
 
     /**
      * A log of the group's own in place of the shared one, such as that of a lone node. Set it at every start. The node
-     * closes it; the host never deletes it.
+     * closes it. After the replica is removed, a new one that joins or moves here empties this log, and a new group
+     * refuses it: see {@link #onRemoval}.
      */
     public GroupBuilder log(LogStore value) {
-        log = value;
+        log = new GroupPlan.Given<>(value);
+        hasStoresOfSetup = false;
         return this;
     }
 
-    /** A snapshot store in place of the host's. The node closes it; the host never deletes it. */
+    /** Opens the group's own log in a directory that the host creates, and deletes with the replica. */
+    public GroupBuilder log(Function<Path, ? extends LogStore> opener) {
+        log = new GroupPlan.InDirectory<>(opener);
+        hasStoresOfSetup = false;
+        return this;
+    }
+
+    /**
+     * Deletes the data of the group's stores outside the host's directory, such as tables. Runs when the replica has
+     * been removed or has moved away, after its stores are closed and before the group can be created again. It is not
+     * repeated after an exception or a crash.
+     */
+    public GroupBuilder onRemoval(Runnable deletion) {
+        onRemoval = deletion;
+        return this;
+    }
+
+    /** A snapshot store in place of the host's. The node closes it; {@link #onRemoval} can delete it. */
     public GroupBuilder snapshots(SnapshotStore value) {
         snapshots = new GroupPlan.Given<>(value);
+        hasStoresOfSetup = false;
         return this;
     }
 
@@ -121,6 +146,7 @@ public final class GroupBuilder {
      */
     public GroupBuilder snapshots(Function<Path, ? extends SnapshotStore> opener) {
         snapshots = new GroupPlan.InDirectory<>(opener);
+        hasStoresOfSetup = false;
         return this;
     }
 
@@ -188,21 +214,40 @@ public final class GroupBuilder {
      * describes. Other hosts {@link #join} it. If this fails, the host has no replica of the group.
      *
      * @param progress called repeatedly with the number of bytes written so far
-     * @throws IllegalStateException if the host has a replica of the group, or the group has stores of its own
+     * @throws IllegalStateException if the host has a replica of the group, or the group was given the object of a
+     *     store outside the host's {@code groups(..)}
      * @throws IOException if the backup is damaged, or the snapshot cannot be written
      */
     public RaftNode restore(SnapshotStream backup, LongConsumer progress) throws IOException {
         try {
-            return host.startNew(plan().filledBy((emptyLog, emptySnapshots) -> {
+            return host.startNew(plan().filledBy(new GroupPlan.Filling(storesToFill(), (emptyLog, emptySnapshots) -> {
                 try {
                     Restore.as(group, settings.self()).into(emptyLog, emptySnapshots, backup, progress);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);
                 }
-            }));
+            })));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    private GroupPlan storesToFill() {
+        if (!(log instanceof GroupPlan.Given || snapshots instanceof GroupPlan.Given)) {
+            return plan();
+        }
+        if (!hasStoresOfSetup) {
+            throw new IllegalStateException("group " + group + " does not use the log and the snapshots of " + settings
+                    + ": fill its own stores with Restore, then start it");
+        }
+        GroupBuilder again = host.group(group);
+        again.stateMachine = stateMachine;
+        return again.plan();
+    }
+
+    void setUpBy(Consumer<GroupBuilder> setup) {
+        setup.accept(this);
+        hasStoresOfSetup = true;
     }
 
     boolean hasStateMachine() {
@@ -213,7 +258,7 @@ public final class GroupBuilder {
         if (stateMachine == null) {
             throw new IllegalStateException("group " + group + " needs stateMachine(..): set it before start()");
         }
-        return new GroupPlan(group, members, stateMachine, log, snapshots, this::assemble, null);
+        return new GroupPlan(group, members, stateMachine, log, snapshots, this::assemble, null, onRemoval);
     }
 
     private NodeRuntime assemble(FirstMembers first, ReplicaPorts ports) {

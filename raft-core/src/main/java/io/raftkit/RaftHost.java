@@ -160,7 +160,7 @@ public final class RaftHost implements AutoCloseable {
         GroupNames.check(group);
         GroupBuilder builder = new GroupBuilder(this, settings, group);
         if (setup != null) {
-            setup.accept(builder);
+            builder.setUpBy(setup);
         }
         return builder;
     }

@@ -17,17 +17,25 @@ import org.jspecify.annotations.Nullable;
  * @param members null if none were named
  * @param log null for the shared log
  * @param snapshots null for the host's
- * @param filling writes to the empty stores of a new replica and closes them; null to leave them empty
+ * @param filling null to leave the stores of a new replica empty
+ * @param onRemoval deletes the data of the group's own stores; may be null
  * @param assembly creates the node, without starting it
  */
 public record GroupPlan(
         GroupId group,
         @Nullable FirstMembers members,
         Source<StateMachine> stateMachine,
-        @Nullable LogStore log,
+        @Nullable Source<LogStore> log,
         @Nullable Source<SnapshotStore> snapshots,
         BiFunction<FirstMembers, ReplicaPorts, NodeRuntime> assembly,
-        @Nullable BiConsumer<LogStore, SnapshotStore> filling) {
+        @Nullable Filling filling,
+        @Nullable Runnable onRemoval) {
+    /**
+     * Writes to the empty stores of a new replica, and closes them.
+     *
+     * @param stores has other objects for the same stores, because each object can be opened once only
+     */
+    public record Filling(GroupPlan stores, BiConsumer<LogStore, SnapshotStore> writer) {}
 
     /** A part of a group that is given, or is opened in a directory of the replica. */
     public sealed interface Source<T> {}
@@ -40,15 +48,15 @@ public record GroupPlan(
 
     /** This plan with other members. */
     public GroupPlan with(@Nullable FirstMembers others) {
-        return new GroupPlan(group, others, stateMachine, log, snapshots, assembly, filling);
+        return new GroupPlan(group, others, stateMachine, log, snapshots, assembly, filling, onRemoval);
     }
 
     /** This plan for a replica that begins with data. */
-    public GroupPlan filledBy(BiConsumer<LogStore, SnapshotStore> writer) {
-        return new GroupPlan(group, members, stateMachine, log, snapshots, assembly, writer);
+    public GroupPlan filledBy(Filling writer) {
+        return new GroupPlan(group, members, stateMachine, log, snapshots, assembly, writer, onRemoval);
     }
 
     boolean needsDirectory() {
-        return stateMachine instanceof InDirectory || snapshots instanceof InDirectory;
+        return log instanceof InDirectory || stateMachine instanceof InDirectory || snapshots instanceof InDirectory;
     }
 }

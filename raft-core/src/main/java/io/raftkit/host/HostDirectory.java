@@ -1,11 +1,10 @@
 package io.raftkit.host;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.runtime.identity.LogBinding;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.SharedLogProvider;
@@ -35,7 +34,9 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * log/                        the shared log
  * groups/host                 the host and its deployment; in the second line, the incarnation of its log
+ * groups/NAME.removed         see OwnStores
  * groups/NAME-INCARNATION/
+ *   log/                      for a log of the group's own, with its LogBinding
  *   snapshots/
  *   state/                    for a state machine on disk
  *   first-members             see FirstMembers
@@ -72,6 +73,51 @@ public final class HostDirectory {
 
     Path state(GroupId group, Incarnation incarnation) {
         return of(group, incarnation).resolve("state");
+    }
+
+    Path createLog(GroupId group, Incarnation incarnation) {
+        Path log = of(group, incarnation).resolve("log");
+        try {
+            DurableFiles.createDirectories(log);
+            return log;
+        } catch (IOException e) {
+            throw new StorageException("cannot create " + log + ": " + e, e);
+        }
+    }
+
+    boolean containsLog(GroupId group, Incarnation incarnation) {
+        return Files.exists(of(group, incarnation).resolve("log"));
+    }
+
+    LogBinding binding(GroupId group, Incarnation incarnation) {
+        return new LogBinding(of(group, incarnation));
+    }
+
+    Path removedLog(GroupId group) {
+        return groups.resolve(group + ".removed");
+    }
+
+    /** Refuses an empty log in place of the one that has the replicas, unless its store has set that one aside. */
+    void checkLog(Incarnation found, SharedLog log) {
+        List<String> owner = owner();
+        if (owner.size() < 2
+                || owner.get(1).equals(found.toString())
+                || !log.replicas().isEmpty()) {
+            return;
+        }
+        String identity = new LogBinding(root).identityOfDefaultLog().orElse("");
+        boolean isSetAside = identity.contains("incarnation=" + found + "\nformer=");
+        try {
+            if ((log.isDurable() || !identity.isEmpty())
+                    && !isSetAside
+                    && !directoriesExcept(Map.of()).isEmpty()) {
+                throw new StorageException(root + " belongs to the log with the incarnation " + owner.get(1)
+                        + ", but the host's log is empty: start with that log, and drain the host before you change"
+                        + " its store. If the log is lost, delete " + ownerFile + ", and join the groups again");
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw new StorageException("cannot read " + groups + ": " + e, e);
+        }
     }
 
     /** Refuses the directory of another host or of a lone node, without changing it. */
@@ -130,7 +176,7 @@ public final class HostDirectory {
     }
 
     private List<String> owner() {
-        return read(ownerFile).map(text -> text.lines().toList()).orElse(List.of());
+        return LogBinding.read(ownerFile).map(text -> text.lines().toList()).orElse(List.of());
     }
 
     private static String name(HostSettings host) {
@@ -154,19 +200,11 @@ public final class HostDirectory {
     }
 
     Optional<FirstMembers> firstMembers(GroupId group, Incarnation incarnation) {
-        return read(firstMembersFile(group, incarnation)).flatMap(FirstMembers::decode);
+        return LogBinding.read(firstMembersFile(group, incarnation)).flatMap(FirstMembers::decode);
     }
 
     private Path firstMembersFile(GroupId group, Incarnation incarnation) {
         return of(group, incarnation).resolve("first-members");
-    }
-
-    private static Optional<String> read(Path file) {
-        try {
-            return Files.exists(file) ? Optional.of(new String(Files.readAllBytes(file), UTF_8)) : Optional.empty();
-        } catch (IOException e) {
-            throw new StorageException("cannot read " + file + ": " + e, e);
-        }
     }
 
     /** Deletes the files of a replica that was removed from the log. */

@@ -7,6 +7,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.runtime.NodeRuntime;
+import io.raftkit.runtime.identity.MarkedLog;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
@@ -17,7 +18,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,14 +36,22 @@ final class ReplicaOpener {
     private final HostSettings settings;
     private final HostPorts ports;
     private final SharedPorts shared;
+    private final OwnStores ownStores;
     private final GroupPlan plan;
     private final GroupId group;
     private final Incarnation incarnation;
 
-    ReplicaOpener(HostSettings settings, HostPorts ports, SharedPorts shared, GroupPlan plan, Incarnation incarnation) {
+    ReplicaOpener(
+            HostSettings settings,
+            HostPorts ports,
+            SharedPorts shared,
+            OwnStores ownStores,
+            GroupPlan plan,
+            Incarnation incarnation) {
         this.settings = settings;
         this.ports = ports;
         this.shared = shared;
+        this.ownStores = ownStores;
         this.plan = plan;
         this.group = plan.group();
         this.incarnation = incarnation;
@@ -78,19 +86,17 @@ final class ReplicaOpener {
         return named != null && isNamed && named.members().size() > 1 ? named : waiting;
     }
 
-    /** The stores are opened twice, so a store that the application has opened cannot be filled. */
     private void fill() {
-        BiConsumer<LogStore, SnapshotStore> filling = plan.filling();
+        GroupPlan.Filling filling = plan.filling();
         if (filling == null) {
             return;
         }
-        SnapshotStore snapshots =
-                plan.log() != null || plan.snapshots() instanceof GroupPlan.Given ? null : snapshots();
+        SnapshotStore snapshots = snapshots(filling.stores());
         if (snapshots == null) {
             throw new IllegalStateException("group " + group + " does not use the log and the snapshots of " + settings
                     + ": fill its own stores with Restore, then start it");
         }
-        filling.accept(ports.log().open(group), snapshots);
+        filling.writer().accept(MarkedLog.of(log(filling.stores())), snapshots);
     }
 
     private RecoveredLog checkLog() {
@@ -115,6 +121,7 @@ final class ReplicaOpener {
     /** Starts the node. Runs {@code whenClosed} after the node and its state machine are closed. */
     NodeRuntime start(FirstMembers members, Runnable whenClosed) {
         Deque<AutoCloseable> opened = new ArrayDeque<>();
+        boolean joins = members.joinAs() != null && plan.filling() == null;
         NodeRuntime node;
         try {
             StateMachine machine = open(plan.stateMachine(), () -> directory().state(group, incarnation));
@@ -123,10 +130,11 @@ final class ReplicaOpener {
                             ? closeable
                             : () -> {};
             opened.push(owned);
-            SnapshotStore snapshots = snapshots();
+            LogStore log = remember(log(plan), opened);
+            SnapshotStore snapshots = snapshots(plan);
             ReplicaPorts own = new ReplicaPorts(
                     machine,
-                    remember(plan.log() == null ? ports.log().open(group) : plan.log(), opened),
+                    plan.log() == null ? log : ownStores.guard(log, group, incarnation, joins),
                     snapshots == null ? null : remember(snapshots, opened),
                     remember(shared.transportOf(group), opened),
                     remember(shared.loopsOf(group), opened),
@@ -147,9 +155,15 @@ final class ReplicaOpener {
         return node;
     }
 
-    private @Nullable SnapshotStore snapshots() {
-        if (plan.snapshots() != null) {
-            return open(plan.snapshots(), () -> directory().snapshots(group, incarnation));
+    private LogStore log(GroupPlan of) {
+        return of.log() == null
+                ? ports.log().open(group)
+                : open(of.log(), () -> directory().createLog(group, incarnation));
+    }
+
+    private @Nullable SnapshotStore snapshots(GroupPlan of) {
+        if (of.snapshots() != null) {
+            return open(of.snapshots(), () -> directory().snapshots(group, incarnation));
         }
         return ports.snapshots() == null ? null : ports.snapshots().apply(group, incarnation);
     }

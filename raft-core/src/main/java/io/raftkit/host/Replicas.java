@@ -44,6 +44,7 @@ public final class Replicas implements AutoCloseable {
     private final HostSettings settings;
     private final HostPorts ports;
     private final SharedPorts shared;
+    private final OwnStores ownStores;
     private final EventLoop closer;
     private final List<Observer> observers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -64,6 +65,7 @@ public final class Replicas implements AutoCloseable {
         this.settings = settings;
         this.ports = ports;
         this.shared = new SharedPorts(settings, ports);
+        this.ownStores = new OwnStores(settings, ports.directory());
         this.closer = shared.ownLoops().open(settings.id() + "-closing");
     }
 
@@ -79,6 +81,7 @@ public final class Replicas implements AutoCloseable {
         }
         Incarnation incarnation = shared.recover(listener);
         if (directory != null) {
+            directory.checkLog(incarnation, ports.log());
             directory.adopt(settings, incarnation, ports.log().replicas());
             undoInterruptedCreations(directory);
         }
@@ -193,6 +196,7 @@ public final class Replicas implements AutoCloseable {
             return run(plan, created, true);
         } catch (RuntimeException | Error e) {
             try {
+                ownStores.forget(group);
                 delete(group, created);
             } catch (RuntimeException alsoFailed) {
                 LOG.warn("{} could not remove group {} after its first start failed", settings, group, alsoFailed);
@@ -248,7 +252,8 @@ public final class Replicas implements AutoCloseable {
 
     private Replica run(GroupPlan plan, Incarnation incarnation, boolean isRequested) {
         GroupId group = plan.group();
-        ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, plan, incarnation);
+        ownStores.planned(plan);
+        ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, ownStores, plan, incarnation);
         FirstMembers first = opener.prepare(isRequested);
         NodeRuntime node = opener.start(first, () -> closed(group));
         Replica replica = new Replica(group, node);
@@ -292,7 +297,9 @@ public final class Replicas implements AutoCloseable {
             } catch (RuntimeException e) {
                 LOG.warn("{} removes group {}, whose node has not closed cleanly", settings, group, e);
             }
+            ownStores.beginRemoval(group, incarnation);
             delete(group, incarnation);
+            ownStores.endRemoval(group);
             LOG.info("{} has removed its replica of group {}", settings, group);
         } finally {
             release(group);

@@ -11,6 +11,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.recovery.Restore;
 import io.raftkit.runtime.session.ImportedState;
+import io.raftkit.server.settings.StoreSpec;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.snapshot.FileSnapshotStore;
@@ -18,7 +19,6 @@ import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.storage.mapdb.MapDbLogStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -109,7 +109,7 @@ public final class Backups {
     /**
      * Creates the data directory of a server that is the only member of a new cluster, with the state in a backup.
      * Other servers join it with empty directories. If this fails, no server starts in the directory until a restore
-     * has succeeded. For other stores than those of a directory, see {@link Restore}.
+     * has succeeded. For other stores than those of a directory, see {@link RaftServerBuilder#restore}.
      *
      * @param directory new or empty
      * @param self the id of the server, and its address for other nodes
@@ -149,16 +149,22 @@ public final class Backups {
      * Restore.among(Backups.groupOf(file), id, members)} on each of them.
      */
     public static Snapshot restore(Path file, Path directory, Restore server, Progress progress) throws IOException {
-        try (ServerDirectory data = ServerDirectory.openForImport(directory);
+        return restore(file, StoreSpec.in(directory), server, progress);
+    }
+
+    static Snapshot restore(Path file, StoreSpec stores, Restore server, Progress progress) throws IOException {
+        try (ServerDirectory data = stores.openForImport();
                 SnapshotStream backup =
                         new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file))) {
             long total = backup.snapshot().sizeBytes();
             Snapshot first = server.into(
-                    MapDbLogStore.open(data.log()),
-                    FileSnapshotStore.open(data.snapshots()),
+                    ServedNode.log(stores, data),
+                    ServedNode.snapshots(stores, data),
                     backup,
                     done -> progress.update(done, total));
-            data.importedBy(server.self().id());
+            if (data != null) {
+                data.importedBy(server.self().id());
+            }
             return first;
         } catch (BadInputException | StorageException e) {
             throw new IOException(e.getMessage(), e);

@@ -8,6 +8,8 @@ import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.client.ClientPortOptions;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Snapshot;
+import io.raftkit.recovery.Restore;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.settings.GivenSettings;
 import io.raftkit.server.settings.ServerSpec;
@@ -22,6 +24,7 @@ import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
 import io.raftkit.transport.netty.TlsOptions;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
@@ -322,6 +325,26 @@ public final class RaftServerBuilder {
     /** Creates the server and starts it: see {@link #build} and {@link RaftServer#start}. */
     public RaftServer start() {
         return build().start();
+    }
+
+    /**
+     * Fills the empty stores of this server with a backup, whichever they are, and closes them. Then start the server
+     * with a new builder and the same settings. With several {@link #members}, restore the same file on each. For a
+     * host, see {@link Backups}.
+     *
+     * @return the first snapshot of the new cluster
+     * @throws IllegalArgumentException if a setting is wrong, or the server joins, hosts groups or is in memory
+     * @throws IOException if the backup is damaged, or the stores have data or cannot be written. No server starts in
+     *     the directory until a restore has succeeded; empty your own stores before you repeat it
+     */
+    public Snapshot restore(Path file, Backups.Progress progress) throws IOException {
+        if (isBuilt) {
+            throw new IllegalStateException("a builder builds or restores one server only");
+        }
+        ServerSpec spec = spelling().refusingAs(IllegalArgumentException::new, this::spec);
+        Restore server = spec.restoring(given);
+        isBuilt = true;
+        return Backups.restore(file, spec.stores(), server, progress);
     }
 
     /**

@@ -1,13 +1,16 @@
 package io.raftkit.server.settings;
 
 import io.raftkit.RaftHostBuilder;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.HostLimits;
 import io.raftkit.model.NodeId;
+import io.raftkit.recovery.Restore;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.server.setup.Spelling;
 import io.raftkit.storage.mapdb.MapDbOptions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -59,6 +62,18 @@ public record ServerSpec(
             lines.add(spelling.text("log(..) in host(..) replaces settings such as {segmentBytes}"));
         }
         return lines;
+    }
+
+    /** How this server begins a new cluster from a backup. */
+    public Restore restoring(GivenSettings given) {
+        if (plan().joins() || given.has(Settings.GROUPS) || given.get(Settings.IN_MEMORY)) {
+            throw new IllegalArgumentException("a backup is restored on the first members of a new cluster: leave out"
+                    + " join(..) and inMemory(). For a group, pass its running host to Backups.restore");
+        }
+        List<Endpoint> members = Stream.concat(Stream.of(plan().self().endpoint()), plan().others().stream())
+                .sorted(Comparator.comparing(Endpoint::id))
+                .toList();
+        return Restore.among(given.get(Settings.GROUP), id(), members);
     }
 
     private static String overridden(String builder, String part) {

@@ -10,6 +10,8 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.storage.mapdb.MapDbOptions;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,26 @@ public record StoreSpec(
         public FileSnapshotStore open(Path path) {
             return FileSnapshotStore.open(path, keep, compression);
         }
+    }
+
+    /** The default stores of a directory. */
+    public static StoreSpec in(Path path) {
+        return new StoreSpec(
+                new Directory(path, false, "", ""), null, MapDbOptions.defaults(), null, SnapshotFiles.DEFAULTS);
+    }
+
+    /** See {@link ServerDirectory#openForImport(Path)}; null if there is no directory. */
+    public @Nullable ServerDirectory openForImport() {
+        Set<String> replaced = new HashSet<>();
+        if (ownLog != null) {
+            replaced.add("log");
+        }
+        if (ownSnapshots != null) {
+            replaced.add("snapshots");
+        }
+        return directory == null
+                ? null
+                : ServerDirectory.openForImport(directory.path(), directory.allowsForeignFiles(), replaced);
     }
 
     static StoreSpec of(GivenSettings given, NodeId id) {

@@ -7,8 +7,8 @@ import io.raftkit.storage.rocksdb.RocksDbStateMachine;
 import java.nio.file.Path;
 
 /** {@link Scores} in RocksDB. The scores are spread over two column families, which must stay in step. */
-final class RocksScores extends RocksDbStateMachine {
-    RocksScores(Path directory) {
+public final class RocksScores extends RocksDbStateMachine {
+    public RocksScores(Path directory) {
         super(RocksDbState.open(directory));
     }
 
