@@ -5,6 +5,7 @@ import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +79,19 @@ public final class ApplicationState {
     /** Applies commands, answers queries, and captures and restores snapshots. */
     public StateMachine machine() {
         return machine;
+    }
+
+    /** The named state machines, or else the only one. */
+    public List<StateMachine> parts() {
+        return named.isEmpty() ? List.of(machine) : named.get(0);
+    }
+
+    /** The layers that can list their rows. */
+    public List<StateRows> listingRows() {
+        return layers.stream()
+                .filter(StateRows.class::isInstance)
+                .map(StateRows.class::cast)
+                .toList();
     }
 
     /** Tells whether the state machine understands addresses. */

@@ -3,9 +3,11 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.BiConsumer;
 
 /**
  * A {@link MapDbStateMachine} whose commands, queries and results are values. Give the node {@code
@@ -15,7 +17,8 @@ import java.io.InputStream;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public abstract class MapDbTypedStateMachine<C, Q, R> implements DurableTypedStateMachine<C, Q, R>, AutoCloseable {
+public abstract class MapDbTypedStateMachine<C, Q, R>
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -26,6 +29,11 @@ public abstract class MapDbTypedStateMachine<C, Q, R> implements DurableTypedSta
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        return CollectionRows.list(state.db(), rows);
     }
 
     @Override

@@ -270,6 +270,10 @@ final class Database implements AutoCloseable {
         }
     }
 
+    Set<String> familyNames() {
+        return Set.copyOf(families.keySet());
+    }
+
     /** Makes all that was written durable, in all families together. */
     void flush() throws IOException {
         change(() -> {

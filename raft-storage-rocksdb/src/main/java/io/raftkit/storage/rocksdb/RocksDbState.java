@@ -12,6 +12,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * Column families in RocksDB that survive crashes: for state machines with a large state, or with many random writes.
@@ -69,6 +74,21 @@ public final class RocksDbState implements AutoCloseable {
      */
     public ColumnFamily family(String name) {
         return new ColumnFamily(name, store);
+    }
+
+    void listRows(BiConsumer<Bytes, Bytes> rows) {
+        View view = store.view();
+        Set<String> names = new HashSet<>(view.database().familyNames());
+        view.transactions().forEach(each -> names.addAll(each.families().keySet()));
+        names.removeIf(name -> name.startsWith("raftkit."));
+        for (String name : names) {
+            for (Map.Entry<Bytes, Bytes> row : family(name).all()) {
+                rows.accept(
+                        Bytes.utf8(name + "/"
+                                + HexFormat.of().formatHex(row.getKey().toByteArray())),
+                        row.getValue());
+            }
+        }
     }
 
     /** See {@link DurableStateMachine#position}. */

@@ -2,15 +2,17 @@ package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.StateRows;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 
 /**
  * A state machine that keeps its state in a {@link RocksDbState}. Subclasses apply commands and answer queries.
  * Close it after the node.
  */
-public abstract class RocksDbStateMachine implements DurableStateMachine, AutoCloseable {
+public abstract class RocksDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -21,6 +23,12 @@ public abstract class RocksDbStateMachine implements DurableStateMachine, AutoCl
     /** The column families. */
     protected final RocksDbState state() {
         return state;
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        state.listRows(rows);
+        return true;
     }
 
     @Override

@@ -3,10 +3,12 @@ package io.raftkit.storage.rocksdb;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 
 /**
  * A {@link RocksDbStateMachine} whose commands, queries and results are values. Give the node {@code
@@ -16,7 +18,8 @@ import java.time.Duration;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public abstract class RocksDbTypedStateMachine<C, Q, R> implements DurableTypedStateMachine<C, Q, R>, AutoCloseable {
+public abstract class RocksDbTypedStateMachine<C, Q, R>
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -27,6 +30,12 @@ public abstract class RocksDbTypedStateMachine<C, Q, R> implements DurableTypedS
     /** The column families. */
     protected final RocksDbState state() {
         return state;
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        state.listRows(rows);
+        return true;
     }
 
     @Override

@@ -30,9 +30,11 @@ import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.storage.mapdb.MapDbLogStore;
 import io.raftkit.storage.mapdb.MapDbOptions;
+import io.raftkit.storage.mapdb.files.DurableFileVolume;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,10 +44,14 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.mapdb.volume.Volume;
+import org.mapdb.volume.VolumeFactory;
 
 /** Moves between the default stores and those of the examples, which know nothing of moves. */
 class StoreMoveTest {
@@ -58,6 +64,24 @@ class StoreMoveTest {
     /** All that a node finds at its start. */
     private record Content(Incarnation incarnation, HardState vote, List<Bytes> entries, List<Snapshot> snapshots) {}
 
+    private final class Volumes extends VolumeFactory {
+        @Override
+        public Volume makeVolume(String file, boolean readOnly, long wait, int shift, long size, boolean isFixed) {
+            return new DurableFileVolume(disk.getPath(file), readOnly);
+        }
+
+        @Override
+        public boolean exists(@Nullable String file) {
+            return file != null && Files.exists(disk.getPath(file));
+        }
+
+        @Override
+        public boolean handlesReadonly() {
+            return true;
+        }
+    }
+
+    @Tag("full")
     @ParameterizedTest
     @CsvSource({"mapdb, own", "own, mapdb", "own, mapdb-new"})
     void powerFailureAtAnyChangeLeavesAtMostOneUsableLogAndARepetitionFinishes(String from, String to)
@@ -220,7 +244,9 @@ class StoreMoveTest {
     private LogStore log(String name) {
         Path directory = disk.directory(name + "-log");
         return name.startsWith("mapdb")
-                ? MapDbLogStore.open(directory, MapDbOptions.defaults().withSegmentBytes(64 << 10))
+                ? MapDbLogStore.open(
+                        directory,
+                        MapDbOptions.defaults().withSegmentBytes(64 << 10).withVolumes(new Volumes()))
                 : FileLog.open(directory);
     }
 

@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.observation;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateRows;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
+import java.util.function.BiConsumer;
 
 /**
  * Wraps the state machine under test, and reports each applied command to the observers.
@@ -17,7 +19,7 @@ import java.util.OptionalInt;
  * state that gave it. Both numbers have eight bytes. With them, {@code Linearizability} checks a history without a
  * search.
  */
-public class ObservedStateMachine implements StateMachine {
+public class ObservedStateMachine implements StateMachine, StateRows {
     private final StateMachine machine;
     final NodeView view;
     final Observer observer;
@@ -51,6 +53,12 @@ public class ObservedStateMachine implements StateMachine {
         ByteBuffer buffer = ByteBuffer.allocate(Long.BYTES + content.length()).putLong(number);
         content.writeTo(buffer);
         return Bytes.wrap(buffer.array());
+    }
+
+    /** One supplier makes all simulated states, and the oracles compare them. */
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        return false;
     }
 
     @Override

@@ -1,0 +1,133 @@
+package io.raftkit.runtime.checksum;
+
+import io.raftkit.consensus.Message.ChecksumsResponse;
+import io.raftkit.consensus.Message.RequestChecksums;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import io.raftkit.model.Risk;
+import io.raftkit.runtime.checksum.LeaderComparison.Reach;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.node.Risks;
+import jakarta.inject.Inject;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the leader's {@link FirstState} with those of its followers, on the apply loop. It only reports, and outvotes
+ * no member: the one that has the rows is often the minority.
+ */
+@NodeScope
+final class FirstStateComparison {
+    /** No range of entries. Earlier releases answer it without checksums. */
+    static final RequestChecksums REQUEST = new RequestChecksums(2, 0, null);
+
+    private static final Logger LOG = LoggerFactory.getLogger(FirstStateComparison.class);
+    private static final String SUBJECT = "first states";
+
+    private final NodeSettings settings;
+    private final FirstState own;
+    private final Peers peers;
+    private final Risks risks;
+
+    /** The followers that need not be asked again while they stay connected. */
+    private final Set<NodeId> settled = new HashSet<>();
+
+    private final Map<NodeId, StateDigest> differing = new TreeMap<>();
+    private String reported = "";
+    private volatile List<ReplicaDifference> differences = List.of();
+
+    @Inject
+    FirstStateComparison(NodeSettings settings, FirstState own, Peers peers, Risks risks) {
+        this.settings = settings;
+        this.own = own;
+        this.peers = peers;
+        this.risks = risks;
+    }
+
+    static boolean isAnswer(ChecksumsResponse response) {
+        return response.firstIndex() == REQUEST.firstIndex() && response.lastIndex() == REQUEST.lastIndex();
+    }
+
+    /** Only rows prove a difference; one between captures is just a risk. From any thread. */
+    List<ReplicaDifference> differences() {
+        return differences;
+    }
+
+    void round(Map<NodeId, Reach> followers) {
+        settled.retainAll(followers.keySet());
+        differing.keySet().retainAll(followers.keySet());
+        followers.forEach((id, reach) -> {
+            if (reach != Reach.NOW) {
+                repeat(id);
+            } else if (!settled.contains(id) && !own.digest().isEmpty()) {
+                peers.send(id, REQUEST);
+            }
+        });
+        report();
+    }
+
+    void repeat(NodeId follower) {
+        settled.remove(follower);
+    }
+
+    void answer(NodeId leader) {
+        int version = settings.levels().application();
+        peers.send(
+                leader, new ChecksumsResponse(REQUEST.firstIndex(), REQUEST.lastIndex(), own.digest(), version, null));
+    }
+
+    void onResponse(NodeId from, ChecksumsResponse response) {
+        StateDigest ours = StateDigest.decode(own.digest());
+        StateDigest theirs = StateDigest.decode(response.checksums());
+        boolean isSameVersion =
+                response.applicationVersion() == settings.levels().application();
+        if (isSameVersion && ours != null && theirs != null && ours.differsFrom(theirs)) {
+            differing.put(from, theirs);
+        } else {
+            differing.remove(from);
+            settled.add(from);
+        }
+        report();
+    }
+
+    /** An operator has declared this node's state right. */
+    void accept() {
+        own.forget();
+        report();
+    }
+
+    private void report() {
+        StateDigest ours = StateDigest.decode(own.digest());
+        if (ours == null || differing.isEmpty()) {
+            reported = "";
+            differences = List.of();
+            risks.end(SUBJECT);
+            return;
+        }
+        String others = differing.entrySet().stream()
+                .map(each -> each.getKey() + " with " + each.getValue().amount())
+                .collect(Collectors.joining(", "));
+        String text = "the members began with different data: " + settings.self() + " with " + ours.amount() + ", "
+                + others + ". The log carries only changes: back up the member that has the right data, and restore"
+                + " that as a new cluster. Backups.create imports existing data";
+        if (ours.kind() == StateDigest.Kind.ROWS) {
+            differences = differing.keySet().stream()
+                    .map(id -> new ReplicaDifference(id, 1, 1, text))
+                    .toList();
+        } else {
+            risks.begin(SUBJECT, Risk.Kind.REPLICAS_DIFFER, text + ". If only their captures differ, see StateRows");
+        }
+        if (!text.equals(reported)) {
+            reported = text;
+            LOG.error("{}: {}", settings, text);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.raftkit.runtime.checksum;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateRows;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A summary of a state that does not depend on the order of its rows, or of the bytes in a value or capture: hash tables
+ * write equal content in different orders. The arithmetic is part of the protocol.
+ *
+ * @param parts the number of state machines
+ * @param size the number of rows, or of captured bytes
+ */
+record StateDigest(Kind kind, int parts, long size, long sum) {
+    private static final int BYTES = 24;
+
+    /** The ordinals are stored and sent. */
+    enum Kind {
+        ROWS,
+        CAPTURE,
+        /** A capture that is compressed or has back references, so that the order changes its bytes. */
+        OPAQUE_CAPTURE,
+        /** A capture before the node restored its own snapshot. The program may have begun otherwise at first. */
+        LATER_CAPTURE
+    }
+
+    /** Null if one of the state machines lists no rows. */
+    static @Nullable StateDigest ofRows(List<StateRows> machines) {
+        long[] countAndSum = new long[2];
+        BiConsumer<Bytes, Bytes> rows = (key, value) -> {
+            long row = 0;
+            for (int i = 0; i < key.length(); i++) {
+                row = mix(row + key.at(i));
+            }
+            for (int i = 0; i < value.length(); i++) {
+                row += mix(value.at(i));
+            }
+            countAndSum[0]++;
+            countAndSum[1] += mix(row);
+        };
+        return machines.stream().allMatch(machine -> machine.listRows(rows))
+                ? new StateDigest(Kind.ROWS, machines.size(), countAndSum[0], countAndSum[1])
+                : null;
+    }
+
+    static StateDigest ofCaptures(List<StateMachine> machines, boolean isLater) throws IOException {
+        ByteSum bytes = new ByteSum();
+        for (StateMachine machine : machines) {
+            bytes.start = bytes.size;
+            try (StateMachine.Capture capture = machine.capture()) {
+                capture.writeTo(bytes);
+            }
+        }
+        Kind kind = bytes.isOpaque ? Kind.OPAQUE_CAPTURE : Kind.CAPTURE;
+        return new StateDigest(isLater ? Kind.LATER_CAPTURE : kind, machines.size(), bytes.size, bytes.sum);
+    }
+
+    private static final class ByteSum extends OutputStream {
+        /** The first two bytes of Java's serialization, gzip, zlib at its four levels, zip, zstd and LZ4. */
+        private static final Set<Integer> OPAQUE =
+                Set.of(0xaced, 0x1f8b, 0x7801, 0x785e, 0x789c, 0x78da, 0x504b, 0x28b5, 0x0422);
+
+        /** They may follow a short header of the application. */
+        private static final int HEADER_BYTES = 16;
+
+        private long start;
+        private long size;
+        private long sum;
+        private int lastTwo;
+        private boolean isOpaque;
+
+        @Override
+        public void write(int value) {
+            if (size++ - start < HEADER_BYTES) {
+                lastTwo = ((lastTwo & 0xff) << Byte.SIZE) | (value & 0xff);
+                isOpaque |= OPAQUE.contains(lastTwo);
+            }
+            sum += mix((byte) value);
+        }
+    }
+
+    /** A step of SplitMix64. */
+    private static long mix(long value) {
+        long z = value + 0x9E37_79B9_7F4A_7C15L;
+        z = (z ^ (z >>> 30)) * 0xBF58_476D_1CE4_E5B9L;
+        z = (z ^ (z >>> 27)) * 0x94D0_49BB_1331_11EBL;
+        return z ^ (z >>> 31);
+    }
+
+    /** False if the two cannot be compared. */
+    boolean differsFrom(StateDigest other) {
+        if (parts != other.parts || (kind == Kind.ROWS) != (other.kind == Kind.ROWS)) {
+            return false;
+        }
+        if (kind == other.kind && (kind == Kind.ROWS || kind == Kind.CAPTURE)) {
+            return !equals(other);
+        }
+        return lacksDataOf(other) || other.lacksDataOf(this);
+    }
+
+    /** A later capture may be empty because the program no longer loads the rows. */
+    private boolean lacksDataOf(StateDigest other) {
+        return kind != Kind.LATER_CAPTURE && other.size > 2 * size + ByteSum.HEADER_BYTES;
+    }
+
+    String amount() {
+        return size + (kind == Kind.ROWS ? " rows" : " bytes");
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    Bytes encode() {
+        byte[] bytes = new byte[BYTES];
+        ByteBuffer.wrap(bytes)
+                .putInt(kind.ordinal())
+                .putInt(parts)
+                .putLong(size)
+                .putLong(sum);
+        return Bytes.wrap(bytes);
+    }
+
+    /** Null for no bytes, and for the digest of a later version. */
+    @SuppressWarnings("EnumOrdinal")
+    static @Nullable StateDigest decode(Bytes bytes) {
+        if (bytes.length() != BYTES || bytes.intAt(0) < 0 || bytes.intAt(0) >= Kind.values().length) {
+            return null;
+        }
+        return new StateDigest(Kind.values()[bytes.intAt(0)], bytes.intAt(4), bytes.longAt(8), bytes.longAt(16));
+    }
+}

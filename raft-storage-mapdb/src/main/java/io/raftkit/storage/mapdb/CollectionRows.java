@@ -1,0 +1,64 @@
+package io.raftkit.storage.mapdb;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateRows;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.mapdb.Atomic;
+import org.mapdb.DB;
+import org.mapdb.DataOutput2;
+import org.mapdb.MapExtra;
+import org.mapdb.Serializer;
+
+/** Lists MapDB's collections for {@link StateRows}. An empty collection, or a counter at 0, is like a missing one. */
+final class CollectionRows {
+    private static final Set<Object> INITIAL = Set.of("0", "false", "null");
+
+    private CollectionRows() {}
+
+    static boolean list(DB db, BiConsumer<Bytes, Bytes> rows) {
+        for (String name : db.getAllNames()) {
+            if (!name.startsWith("raftkit.")) {
+                list(name, db.get(name), rows);
+            }
+        }
+        return true;
+    }
+
+    private static void list(String name, Object collection, BiConsumer<Bytes, Bytes> rows) {
+        if (collection instanceof MapExtra<?, ?> map) {
+            listMap(name, map, rows);
+        } else if (collection instanceof Iterable<?> elements) {
+            elements.forEach(element -> rows.accept(Bytes.utf8(name + "/" + plain(element)), Bytes.EMPTY));
+        } else {
+            String value = collection instanceof Atomic.Var<?> variable ? plain(variable.get()) : "" + collection;
+            if (!INITIAL.contains(value)) {
+                rows.accept(Bytes.utf8(name + "/" + value), Bytes.EMPTY);
+            }
+        }
+    }
+
+    private static <K, V> void listMap(String name, MapExtra<K, V> map, BiConsumer<Bytes, Bytes> rows) {
+        map.forEach((key, value) ->
+                rows.accept(bytes(name, map.getKeySerializer(), key), bytes("", map.getValueSerializer(), value)));
+    }
+
+    /** Other objects are only counted: their text may depend on the process. */
+    private static String plain(@Nullable Object value) {
+        return value == null || value instanceof String || value instanceof Number ? String.valueOf(value) : "";
+    }
+
+    private static <T> Bytes bytes(String prefix, Serializer<T> serializer, T value) {
+        try {
+            DataOutput2 output = new DataOutput2();
+            output.writeUTF(prefix);
+            serializer.serialize(output, value);
+            return Bytes.wrap(output.copyBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
