@@ -13,6 +13,7 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.state.StateTrust;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class HealthCheck {
     private record Problem(Cause cause, boolean stopsReads, String description) {}
 
     private final NodeSettings settings;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final Availability availability;
     private final Applier applier;
@@ -49,6 +51,7 @@ final class HealthCheck {
     @Inject
     HealthCheck(
             NodeSettings settings,
+            StateTrust trust,
             Lifecycle lifecycle,
             Availability availability,
             Applier applier,
@@ -59,6 +62,7 @@ final class HealthCheck {
             OtherClusters otherClusters) {
         this.otherClusters = otherClusters;
         this.settings = settings;
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.availability = availability;
         this.applier = applier;
@@ -77,7 +81,9 @@ final class HealthCheck {
         }
         Stalls stalls = probe.stalls(status);
         List<Problem> problems = problems(status, stalls, withoutLeader);
+        trust.consequences().ifPresent(text -> problems.add(new Problem(Cause.REPLICAS_DIFFER, true, text)));
         comparison.differences().stream()
+                .filter(each -> !trust.isOutvoted() || !each.node().equals(settings.self()))
                 .map(ReplicaDifference::description)
                 .distinct()
                 .forEach(description -> problems.add(new Problem(Cause.REPLICAS_DIFFER, false, description)));
@@ -181,7 +187,9 @@ final class HealthCheck {
             String what = "has waited " + text(stalls.state()) + " for a commit of its state: that disk hangs";
             problems.add(problem(Cause.STATE_DISK_HUNG, false, what));
         }
-        if (applier.isRestoring()) {
+        if (applier.isPaused()) {
+            problems.add(problem(Cause.RESTORING, true, "is rebuilding its state from another member's snapshot"));
+        } else if (applier.isRestoring()) {
             problems.add(problem(Cause.RESTORING, true, "is restoring a snapshot"));
         } else if (!stalls.applyLoop().isZero()) {
             String what = "has waited " + text(stalls.applyLoop())

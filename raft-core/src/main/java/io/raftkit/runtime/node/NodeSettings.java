@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     raft loop
  * @param linger how long a batch of proposals may wait for further ones
  * @param levels the levels that this node supports
+ * @param mayBeOutvoted whether a difference from the majority has consequences, or is only reported
  * @param limits its part of the limits of its host
  * @param neverBootstraps whether it begins no cluster with empty stores
  */
@@ -37,6 +38,7 @@ public record NodeSettings(
         boolean isNonBlocking,
         Duration linger,
         Levels levels,
+        boolean mayBeOutvoted,
         NodeLimits limits,
         boolean neverBootstraps) {
     public NodeSettings {
@@ -64,7 +66,7 @@ public record NodeSettings(
             boolean isNonBlocking,
             Duration linger,
             Levels levels) {
-        this(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, NodeLimits.NONE, false);
+        this(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, true, NodeLimits.NONE, false);
     }
 
     /** The settings of a node whose state machine may block, and that delays no requests. */
@@ -90,6 +92,7 @@ public record NodeSettings(
                 isNonBlocking,
                 linger,
                 levels,
+                mayBeOutvoted,
                 limits,
                 neverBootstraps);
     }
@@ -97,7 +100,18 @@ public record NodeSettings(
     /** These settings, with the limits of a host. */
     public NodeSettings within(NodeLimits ofHost) {
         return new NodeSettings(
-                group, self, members, joinAs, config, random, isNonBlocking, linger, levels, ofHost, neverBootstraps);
+                group,
+                self,
+                members,
+                joinAs,
+                config,
+                random,
+                isNonBlocking,
+                linger,
+                levels,
+                mayBeOutvoted,
+                ofHost,
+                neverBootstraps);
     }
 
     /** The id and address of this node. */
