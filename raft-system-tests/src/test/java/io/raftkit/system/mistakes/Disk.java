@@ -1,0 +1,132 @@
+package io.raftkit.system.mistakes;
+
+import io.raftkit.server.setup.ServerDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The data directory of a server, and what can happen to it. */
+final class Disk {
+    /** The directory itself, and those in it. */
+    static final List<String> PARTS = List.of("", "log", "snapshots", "state");
+
+    private final Path path;
+    private boolean isSuspect;
+    private boolean wasEmptied;
+
+    Disk(Path path) {
+        this.path = path;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    /** Whether files were harmed. That may show only later, so {@link Repair} replaces the disk. */
+    boolean isSuspect() {
+        return isSuspect;
+    }
+
+    /** Whether no data was left at some time since the cluster was last healthy. */
+    boolean wasEmptied() {
+        return wasEmptied;
+    }
+
+    void foundHealthy() {
+        wasEmptied = false;
+    }
+
+    void empty() throws IOException {
+        empty("");
+    }
+
+    void empty(String part) throws IOException {
+        ServerDirectory.delete(path.resolve(part));
+        changed(part);
+    }
+
+    void swap(String part, Disk other) throws IOException {
+        Path between = path.resolveSibling("swapped");
+        move(path.resolve(part), between);
+        move(other.path.resolve(part), path.resolve(part));
+        move(between, other.path.resolve(part));
+        changed(part);
+        other.changed(part);
+    }
+
+    private void changed(String part) throws IOException {
+        boolean isEmpty = files("").isEmpty();
+        isSuspect = !isEmpty && (isSuspect || !part.isEmpty());
+        wasEmptied |= isEmpty;
+    }
+
+    static void move(Path from, Path to) throws IOException {
+        if (Files.exists(from)) {
+            Files.createDirectories(to.getParent());
+            Files.move(from, to);
+        }
+    }
+
+    /** The files in a part that are not empty, sorted by name. */
+    List<Path> files(String part) throws IOException {
+        if (!Files.exists(path.resolve(part))) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.walk(path.resolve(part))) {
+            return all.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Flips a bit in some file, cuts it short or deletes it. Returns what was done. */
+    String damage(Dice dice) throws IOException {
+        List<Path> inPart = files(dice.oneOf(PARTS));
+        List<Path> files = inPart.isEmpty() ? files("") : inPart;
+        if (files.isEmpty()) {
+            return "there is no file";
+        }
+        isSuspect = true;
+        Path file = dice.oneOf(files);
+        if (dice.oneIn(5)) {
+            Files.delete(file);
+            return file + " is deleted";
+        }
+        int offset = usedOffset(file, dice);
+        if (dice.oneIn(3)) {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                channel.truncate(offset);
+            }
+            return file + " is cut at " + offset;
+        }
+        flip(file, offset);
+        return file + " has a flipped bit at " + offset;
+    }
+
+    /** Avoids the zeros that fill most of a segment. */
+    private static int usedOffset(Path file, Dice dice) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(1 << 20);
+            int[] used = IntStream.range(0, bytes.length)
+                    .filter(at -> bytes[at] != 0)
+                    .toArray();
+            return used.length == 0 ? 0 : used[dice.below(used.length)];
+        }
+    }
+
+    static void flip(Path file, long offset) throws IOException {
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.seek(offset);
+            int old = bytes.read();
+            bytes.seek(offset);
+            bytes.write(old ^ 1);
+        }
+    }
+}

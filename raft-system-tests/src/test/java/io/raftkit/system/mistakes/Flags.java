@@ -1,0 +1,34 @@
+package io.raftkit.system.mistakes;
+
+import io.raftkit.model.Endpoint;
+import io.raftkit.server.RaftServerBuilder;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The settings by which a server finds its cluster: {@code join}, or else {@code members}. */
+record Flags(boolean joins, List<Server> listed) {
+    static Flags members(List<Server> all) {
+        return new Flags(false, List.copyOf(all));
+    }
+
+    static Flags alone(Server server) {
+        return members(List.of(server));
+    }
+
+    static Flags join(List<Server> others) {
+        return new Flags(true, List.copyOf(others));
+    }
+
+    String endpoints() {
+        return listed.stream().map(server -> server.endpoint().toString()).collect(Collectors.joining(","));
+    }
+
+    RaftServerBuilder addTo(RaftServerBuilder server, Endpoint self) {
+        return joins ? server.address(self.address()).set("join", endpoints()) : server.set("members", endpoints());
+    }
+
+    @Override
+    public String toString() {
+        return (joins ? "--join " : "--members ") + listed;
+    }
+}

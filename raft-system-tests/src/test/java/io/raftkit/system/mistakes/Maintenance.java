@@ -1,0 +1,87 @@
+package io.raftkit.system.mistakes;
+
+import io.raftkit.snapshot.SnapshotArchive;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The procedures that keep a cluster: see OPERATIONS.md, MEMBERS.md and SNAPSHOTS.md. */
+final class Maintenance {
+    private Maintenance() {}
+
+    static void rollingRestart(Plan plan, Operator operator) {
+        plan.members().forEach(server -> plan.stop(server).write().start(server).awaitVote(server));
+    }
+
+    static void restartAll(Plan plan, Operator operator) {
+        plan.write();
+        plan.members().forEach(plan::stop);
+        plan.members().forEach(plan::start);
+    }
+
+    static void replaceServer(Plan plan, Operator operator) {
+        Server old = plan.anyMember();
+        Server next = operator.site().newServer();
+        operator.site().replace(old, next);
+        plan.stop(old).write().join(next).action("replace %s by " + next, old, leaving -> {
+            operator.awaitVote(next); // the command would wait for ever
+            operator.change(
+                    leader -> !leader.configuration().concerns(leaving.id()),
+                    "member replace",
+                    leaving,
+                    next,
+                    next.endpoint().address());
+        });
+    }
+
+    static void lostDisk(Plan plan, Operator operator) {
+        Server server = plan.anyMember();
+        plan.empty(server).write().startWithAll(server).readmit(server).awaitVote(server);
+    }
+
+    /** A cluster has grown from one server, whose flags still list only itself. */
+    static void founderLosesDisk(Plan plan, Operator operator) {
+        Server founder = plan.members().get(0);
+        plan.empty(founder).startAlone(founder).judge();
+        plan.empty(founder).startWithAll(founder).readmit(founder).awaitVote(founder);
+    }
+
+    static void failingSnapshots(Plan plan, Operator operator) {
+        Server server = plan.anyMember();
+        plan.action(
+                "deploy code whose snapshots fail on %s",
+                server, each -> each.application().failSnapshots());
+        plan.write()
+                .event(
+                        "snapshots are tried at %s",
+                        server, each -> {
+                            for (int i = 0; i < Oracle.LASTING_FAILURES && each.isRunning(); i++) {
+                                operator.write(1);
+                                operator.site().raftkit("snapshot take", each.option());
+                            }
+                        });
+        plan.judge()
+                .stop(server)
+                .action(
+                        "correct the code of %s",
+                        server, each -> each.application().correct());
+        plan.start(server).awaitVote(server).takeSnapshot(server);
+    }
+
+    /** The older snapshot and the log have all writes, so a refusal is not enough. */
+    static void damagedSnapshot(Plan plan, Operator operator) {
+        Server server = plan.anyMember();
+        plan.takeSnapshot(server).write().takeSnapshot(server);
+        plan.event(
+                "%s stops, and a bit flips in its newest snapshot",
+                server, each -> {
+                    each.stop();
+                    Optional<Path> newest =
+                            SnapshotArchive.newest(each.disk().path().resolve("snapshots"));
+                    if (newest.isPresent()) {
+                        Disk.flip(newest.get(), Files.size(newest.get()) * 3 / 4);
+                    }
+                });
+        plan.start(server).awaitVote(server).judge();
+    }
+}

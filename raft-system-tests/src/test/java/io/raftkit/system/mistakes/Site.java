@@ -1,0 +1,115 @@
+package io.raftkit.system.mistakes;
+
+import io.raftkit.cli.Main;
+import io.raftkit.model.NodeId;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The machines of one seed, the command line, and a journal of what has happened. */
+final class Site implements AutoCloseable {
+    /** The result of a command; the output includes its errors. */
+    record Exit(int code, String output) {
+        boolean isSuccess() {
+            return code == 0;
+        }
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Site.class);
+
+    private final Path root;
+    private final Setup setup;
+    private final List<Server> servers = new ArrayList<>();
+    private final List<Server> members = new ArrayList<>();
+    private final List<String> journal = new ArrayList<>();
+    private int paths;
+
+    Site(Path root, Setup setup) throws IOException {
+        this.root = Files.createDirectories(root);
+        this.setup = setup;
+        Stream.generate(this::newServer).limit(3).forEach(members::add);
+    }
+
+    Setup setup() {
+        return setup;
+    }
+
+    Server newServer() {
+        Server server = new Server(NodeId.of("n" + (servers.size() + 1)), root, setup);
+        servers.add(server);
+        return server;
+    }
+
+    Path newPath(String name) {
+        return root.resolve(name + "-" + ++paths);
+    }
+
+    /** The three servers that are meant to form the cluster. */
+    List<Server> members() {
+        return List.copyOf(members);
+    }
+
+    List<Server> others(Server server) {
+        return members.stream().filter(other -> !other.equals(server)).toList();
+    }
+
+    void replace(Server old, Server next) {
+        Collections.replaceAll(members, old, next);
+    }
+
+    /** Includes servers that are no longer meant to be members. */
+    List<Server> running() {
+        return servers.stream().filter(Server::isRunning).toList();
+    }
+
+    /** Runs a command in this process. It may refuse, but must not crash. */
+    Exit raftkit(String command, Object... arguments) {
+        String[] words = Stream.concat(
+                        Stream.of(command.split(" ", -1)), Stream.of(arguments).map(String::valueOf))
+                .toArray(String[]::new);
+        StringWriter output = new StringWriter();
+        PrintWriter writer = new PrintWriter(output);
+        Exit exit = new Exit(Main.commandLine().setOut(writer).setErr(writer).execute(words), output.toString());
+        note("    $ raftkit " + String.join(" ", words)
+                + (exit.isSuccess() ? "" : "\n" + exit.output().indent(6).stripTrailing()));
+        if (exit.code() > 1 || exit.output().contains("unexpected failure")) {
+            throw new AssertionError("raftkit " + command + " has neither worked nor refused");
+        }
+        return exit;
+    }
+
+    /** Runs {@code status} with the client ports of all running servers. */
+    Exit status() {
+        return raftkit(
+                "status --client",
+                running().stream().map(server -> server.clientPort().toString()).collect(Collectors.joining(",")));
+    }
+
+    void note(String line) {
+        LOG.info("{}", line);
+        journal.add(line);
+    }
+
+    void noteServers() {
+        servers.forEach(server -> note("    " + server.describe()));
+    }
+
+    String journal() {
+        return String.join("\n", journal).replace(root + File.separator, "");
+    }
+
+    @Override
+    public void close() {
+        servers.forEach(Server::stop);
+    }
+}
