@@ -4,6 +4,7 @@ import io.raftkit.host.ClientPorts;
 import io.raftkit.host.GroupNames;
 import io.raftkit.host.GroupPlan;
 import io.raftkit.host.HostPorts;
+import io.raftkit.host.HostRisks;
 import io.raftkit.host.HostSettings;
 import io.raftkit.host.MissingReplicas;
 import io.raftkit.host.Replica;
@@ -14,12 +15,16 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,6 +59,7 @@ public final class RaftHost implements AutoCloseable {
     private final Placement placement;
     private final ClientPorts clientPorts;
     private final MissingReplicas missing;
+    private final List<RiskSource> riskSources = new CopyOnWriteArrayList<>();
 
     RaftHost(HostSettings settings, HostPorts ports, @Nullable Consumer<GroupBuilder> setup) {
         LOG.info("{} starts with RaftKit {}", settings, RaftKitVersion.current());
@@ -68,6 +74,7 @@ public final class RaftHost implements AutoCloseable {
         this.missing = new MissingReplicas(settings, replicas);
         replicas.observe(missing);
         replicas.shared().transport().listen(missing);
+        riskSources.addAll(List.of(replicas.shared(), missing));
     }
 
     /** Creates a builder without settings. */
@@ -187,6 +194,30 @@ public final class RaftHost implements AutoCloseable {
      */
     public Set<GroupId> missing() {
         return missing.groups();
+    }
+
+    /**
+     * The risks of the parts that all groups share, and one for each kind that groups have, which names the first of
+     * them. {@link RaftNode#risks} has all those of a group. Wakes no quiet group.
+     */
+    public List<Risk> risks() {
+        Map<GroupId, List<Risk>> ofGroups = new HashMap<>();
+        nodes().forEach((group, node) -> ofGroups.put(group, node.risks()));
+        return HostRisks.summary(
+                riskSources.stream()
+                        .flatMap(each -> RiskSource.of(each).stream())
+                        .toList(),
+                ofGroups);
+    }
+
+    /** Adds the risks of a part that this host does not know, such as a port, to {@link #risks}. */
+    public void addRiskSource(RiskSource source) {
+        riskSources.add(source);
+    }
+
+    /** Undoes {@link #addRiskSource}. */
+    public void removeRiskSource(RiskSource source) {
+        riskSources.remove(source);
     }
 
     /** Why a stored group did not start with the host; empty once it has started. */

@@ -21,12 +21,15 @@ import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.IndexedAnswer;
 import io.raftkit.spi.NodeObserver;
 import io.raftkit.spi.RequestFuture;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.SnapshotStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     private final NodeRuntime runtime;
     private final ClientRequests requests;
     private final NodeMonitor monitor;
+    private final List<RiskSource> riskSources = new CopyOnWriteArrayList<>();
 
     RaftNode(NodeRuntime runtime) {
         this.runtime = runtime;
@@ -290,7 +294,20 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
 
     /** The lasting conditions that endanger the data, as far as this node knows. They change no {@link #health}. */
     public List<Risk> risks() {
-        return monitor.risks();
+        return Stream.concat(
+                        monitor.risks().stream(), riskSources.stream().flatMap(each -> RiskSource.of(each).stream()))
+                .distinct()
+                .toList();
+    }
+
+    /** Adds the risks of a part that this node does not know, such as a port, to {@link #risks}. */
+    public void addRiskSource(RiskSource source) {
+        riskSources.add(source);
+    }
+
+    /** Undoes {@link #addRiskSource}. */
+    public void removeRiskSource(RiskSource source) {
+        riskSources.remove(source);
     }
 
     /**

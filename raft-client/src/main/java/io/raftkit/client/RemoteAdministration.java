@@ -21,8 +21,10 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Suffrage;
 import io.raftkit.spi.SnapshotStream;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -51,6 +53,12 @@ public final class RemoteAdministration implements Administration {
     public CompletableFuture<Optional<ServerVersions>> versions(NodeId server) {
         return askOnce(
                 server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReports.decodeVersions(reply.body()));
+    }
+
+    /** The risks of a server; none if it runs a release before 0.4.0. Fails like {@link #report}. */
+    public CompletableFuture<List<Risk>> risks(NodeId server) {
+        return askOnce(
+                server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReports.decodeRisks(reply.body()));
     }
 
     @Override

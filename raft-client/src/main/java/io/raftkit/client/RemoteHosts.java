@@ -23,6 +23,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -96,6 +97,13 @@ public final class RemoteHosts {
     public CompletableFuture<Optional<String>> version(NodeId host) {
         Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
         return new SingleCall<>(calls, request, servers.get(host), reply -> HostReports.decodeVersion(reply.body()))
+                .send();
+    }
+
+    /** The {@linkplain io.raftkit.RaftHost#risks risks} of such a host; none before 0.4.0. */
+    public CompletableFuture<List<Risk>> risks(NodeId host) {
+        Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
+        return new SingleCall<>(calls, request, servers.get(host), reply -> HostReports.decodeRisks(reply.body()))
                 .send();
     }
 

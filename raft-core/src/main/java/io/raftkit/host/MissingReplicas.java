@@ -6,9 +6,12 @@ import io.raftkit.consensus.QuietMessage;
 import io.raftkit.host.wire.SharedTransport;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The groups whose leaders treat this host as a member, although it has no replica of them. A host that has lost its
  * disk finds out only in this way: it has no node that could. Thread-safe.
  */
-public final class MissingReplicas implements SharedTransport.Listener, Replicas.Observer {
+public final class MissingReplicas implements SharedTransport.Listener, Replicas.Observer, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(MissingReplicas.class);
 
     /** Election timeouts for which a leader's message counts. The leader of a quiet group sends one in every ten. */
@@ -72,13 +75,11 @@ public final class MissingReplicas implements SharedTransport.Listener, Replicas
             warnedAt = clock.nanoTime();
             int others = groups().size() - 1;
             LOG.warn(
-                    "{} is a member of group {}{}, but has no replica of it. If its disk is only not mounted, start it"
-                            + " with that disk. Otherwise let it join again ('raftkit group repair {}'), and stop no"
-                            + " other member until then",
+                    "{} is a member of group {}{}, but has no replica of it. {}",
                     settings,
                     group,
                     others > 0 ? " (and of " + others + " more)" : "",
-                    settings.id());
+                    remedy());
         }
     }
 
@@ -106,5 +107,17 @@ public final class MissingReplicas implements SharedTransport.Listener, Replicas
 
     private long timeouts(int count) {
         return count * settings.config().electionTimeout().toNanos();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        Set<GroupId> groups = groups();
+        String what = settings + " has no replica of its groups " + HostRisks.names(groups) + ". " + remedy();
+        return groups.isEmpty() ? List.of() : List.of(new Risk(Risk.Kind.VOTER_GONE, what));
+    }
+
+    private String remedy() {
+        return "If its disk is only not mounted, start it with that disk. Otherwise let it join again"
+                + " ('raftkit group repair " + settings.id() + "'), and stop no other member until then";
     }
 }

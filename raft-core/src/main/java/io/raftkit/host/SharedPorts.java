@@ -5,17 +5,21 @@ import io.raftkit.host.watch.HostWatch;
 import io.raftkit.host.wire.SharedTransport;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Risk;
 import io.raftkit.runtime.Closing;
 import io.raftkit.runtime.limits.SharedLimits;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.Transport;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** The log, transport and event loops of a host: opens and closes them, and gives each group its views of them. */
-public final class SharedPorts implements AutoCloseable {
+public final class SharedPorts implements AutoCloseable, RiskSource {
     private final HostSettings settings;
     private final SharedLog log;
     private final SharedLoops loops;
@@ -76,6 +80,12 @@ public final class SharedPorts implements AutoCloseable {
 
     Hosting hostingOf(GroupPlan plan) {
         return new Hosting(limits.open(), watch.view(plan.group(), plan.log() == null));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return Stream.concat(RiskSource.of(log).stream(), transport.risks().stream())
+                .toList();
     }
 
     /** Call this after all nodes are closed. */

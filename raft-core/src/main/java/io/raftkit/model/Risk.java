@@ -1,5 +1,8 @@
 package io.raftkit.model;
 
+import java.util.Locale;
+import java.util.stream.Stream;
+
 /**
  * A lasting condition that endangers the data or its availability, although the node may still serve. A risk changes no
  * probe: {@link NodeHealth} has the conditions that do.
@@ -23,7 +26,40 @@ public record Risk(Kind kind, String description) {
         /** Another cluster takes this server for its member, or has a server that this one lists. */
         OTHER_CLUSTER,
 
-        /** Only the description is known, for example because a server of a later version has reported it. */
-        OTHER
+        /** A voter is gone or has no replica, so the cluster has one failure less to spare. */
+        VOTER_GONE,
+
+        /** A member has long kept the cluster from a feature level or application version that others support. */
+        VERSION_HELD_BACK,
+
+        /** {@code newestFeatures} holds the feature level on purpose. This kind {@linkplain #isAlarm is no alarm}. */
+        VERSION_PINNED,
+
+        /** A certificate or the tokens cannot be reloaded, or a certificate is about to expire. */
+        CREDENTIALS,
+
+        /** Committed commands could not be read, or went to the wrong state machine, so the state may be wrong. */
+        COMMANDS_SKIPPED,
+
+        /** Any other condition, or a kind that only the later version of the reporting server knows. */
+        OTHER;
+
+        /** Whether an operator should act. Only such a risk changes the exit code of {@code raftkit status}. */
+        public boolean isAlarm() {
+            return this != VERSION_PINNED;
+        }
+
+        /** The name in JSON and metrics, such as {@code snapshots_fail}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** The kind with this {@link #label}, or {@link #OTHER}. */
+        public static Kind ofLabel(String label) {
+            return Stream.of(values())
+                    .filter(kind -> kind.label().equals(label))
+                    .findAny()
+                    .orElse(OTHER);
+        }
     }
 }

@@ -28,11 +28,7 @@ final class RiskCheck {
     /** From any thread. */
     List<Risk> present() {
         List<Risk> risks = new ArrayList<>(reported.present());
-        List.of(
-                        ports.log(),
-                        ports.snapshots(),
-                        ports.transport(),
-                        ports.application().machine())
+        List.of(ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));

@@ -4,6 +4,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.store.DiskWorker;
 import io.raftkit.store.GuardedLog;
 import io.raftkit.store.WriteQueue;
@@ -29,7 +30,7 @@ import java.util.concurrent.CompletionStage;
  * RaftNode node = RaftNode.builder().log(new BlockingLogStore(new MyLog(directory))) ...
  * }</pre>
  */
-public final class BlockingLogStore implements LogStore {
+public final class BlockingLogStore implements LogStore, RiskSource {
     private final WriteQueue queue;
     private final GuardedLog log;
     private final DiskWorker worker;
@@ -86,6 +87,11 @@ public final class BlockingLogStore implements LogStore {
     @Override
     public List<LogEntry> read(long after, long upTo, long maxBytes) {
         return log.read(after, upTo, maxBytes);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return log.risks();
     }
 
     /**

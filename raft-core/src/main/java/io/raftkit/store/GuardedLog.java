@@ -4,10 +4,12 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogStore.Context;
 import io.raftkit.spi.NoSpaceException;
+import io.raftkit.spi.RiskSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its lock guards the content of the log. It is held while the log changes, but not while it syncs, and by readers
  * unless the log allows concurrent reads. Only {@link #read} may be called without the lock of the {@link DiskWorker}.
  */
-public final class GuardedLog {
+public final class GuardedLog implements RiskSource {
     private final ReentrantLock content = new ReentrantLock();
     private final BlockingLog log;
     private final LogSpace space;
@@ -111,5 +113,10 @@ public final class GuardedLog {
         } finally {
             content.unlock();
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(log);
     }
 }

@@ -3,10 +3,12 @@ package io.raftkit.store;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.DeferredCallbacks;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NoSpaceException;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.store.Uninterrupted.Step;
 import java.io.IOException;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * is fair, so that these calls do not starve beside a busy disk loop. They hold it while their I/O runs {@link
  * Uninterrupted}. The monitor of {@code views} is taken after it, and is never held during I/O.
  */
-public final class SharedStore {
+public final class SharedStore implements RiskSource {
     private final ReentrantLock lock = new ReentrantLock(true);
     private final DeferredCallbacks callbacks = new DeferredCallbacks();
     private final AtomicBoolean isDrainScheduled = new AtomicBoolean();
@@ -261,6 +263,11 @@ public final class SharedStore {
         if (acceptedWrites && view.queue.hasFailed()) {
             throw view.queue.reason();
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(disk);
     }
 
     /**

@@ -5,17 +5,20 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.DeferredCallbacks;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.RiskSource;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** An open replica of a {@link SharedStore}: a queue and an overlay of its own, and no task. */
-final class SharedView implements LogStore {
+final class SharedView implements LogStore, RiskSource {
     final GroupId group;
     final WriteQueue queue;
     final GuardedLog log;
@@ -79,6 +82,11 @@ final class SharedView implements LogStore {
     @Override
     public List<LogEntry> read(long after, long upTo, long maxBytes) {
         return log.read(after, upTo, maxBytes);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return Stream.concat(store.risks().stream(), log.risks().stream()).toList();
     }
 
     @Override

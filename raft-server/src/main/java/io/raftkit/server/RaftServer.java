@@ -4,11 +4,13 @@ import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Risk;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.settings.ApplicationSpec;
 import io.raftkit.server.settings.ServerSpec;
 import io.raftkit.transport.netty.HostPort;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -158,6 +160,11 @@ public final class RaftServer implements AutoCloseable {
      */
     public boolean waitsForOthers() {
         return served.waitsForOthers();
+    }
+
+    /** The {@linkplain RaftNode#risks risks} of the node or host, with those of the tokens and ports. */
+    public List<Risk> risks() {
+        return served.risks();
     }
 
     /** The id of the node, and its address for other nodes. */

@@ -3,11 +3,14 @@ package io.raftkit.server;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkit.client.ClientPort;
 import io.raftkit.client.ClientPortOptions;
+import io.raftkit.model.Risk;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.routes.OtherServers;
 import io.raftkit.server.routes.ServerMetrics;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,11 @@ sealed interface Served extends AutoCloseable permits ServedNode, ServedHost {
 
     /** Answers a request for a path below {@code /health/}. */
     CompletableFuture<HttpResponse> probe(String path);
+
+    /** See {@link RaftServer#risks}. */
+    List<Risk> risks();
+
+    void addRiskSource(RiskSource source);
 
     /** See {@link RaftServer#waitsForOthers}. */
     boolean waitsForOthers();

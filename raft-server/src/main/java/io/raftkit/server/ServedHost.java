@@ -18,6 +18,7 @@ import io.raftkit.metrics.HostMetrics;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Risk;
 import io.raftkit.server.groups.GroupRoutes;
 import io.raftkit.server.groups.HostHealth;
 import io.raftkit.server.groups.HostRoutes;
@@ -36,6 +37,7 @@ import io.raftkit.server.settings.StoreSpec;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.spi.Admission;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import io.raftkit.storage.mapdb.MapDbSharedLog;
 import java.nio.file.Path;
@@ -224,6 +226,16 @@ final class ServedHost implements Served {
     @Override
     public CompletableFuture<HttpResponse> probe(String path) {
         return completedFuture(running().health().answer(path));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return running == null ? List.of() : host().risks();
+    }
+
+    @Override
+    public void addRiskSource(RiskSource source) {
+        host().addRiskSource(source);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Risk;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.routes.Announcements;
@@ -32,6 +33,7 @@ import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.server.ui.LivePage;
 import io.raftkit.server.ui.ServerNodes;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
@@ -213,6 +215,16 @@ final class ServedNode implements Served {
         }
         boolean holdsRestartUp = hasMetAll && health.cause() == NodeHealth.Cause.LOST_DATA;
         return !holdsRestartUp && Health.waitsForOthers(health, config.electionTimeout());
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return node.risks();
+    }
+
+    @Override
+    public void addRiskSource(RiskSource source) {
+        node.addRiskSource(source);
     }
 
     NodeEvents events() {

@@ -4,6 +4,7 @@ import io.raftkit.client.GroupClient;
 import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteAdministration;
 import io.raftkit.client.ServerReport;
+import io.raftkit.client.ServerVersions;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
@@ -15,6 +16,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -122,11 +124,12 @@ final class ClientAccess implements ClusterAccess {
     }
 
     private CompletableFuture<ServerView> view(NodeId id) {
-        return administration
-                .report(id)
-                .thenCombine(
-                        administration.versions(id).exceptionally(failure -> Optional.empty()),
-                        (report, versions) -> ServerView.of(report, versions.orElse(null)))
+        CompletableFuture<ServerReport> report = administration.report(id);
+        CompletableFuture<Optional<ServerVersions>> versions =
+                administration.versions(id).exceptionally(failure -> Optional.empty());
+        CompletableFuture<List<Risk>> risks = administration.risks(id);
+        return CompletableFuture.allOf(report, versions, risks)
+                .thenApply(all -> ServerView.of(report.join(), versions.join().orElse(null), risks.join()))
                 .exceptionally(failure -> ServerView.silent(
                         "no answer: " + FailureCode.cause(failure).getMessage()));
     }

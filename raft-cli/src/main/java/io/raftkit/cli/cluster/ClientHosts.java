@@ -7,12 +7,14 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.raftkit.client.HostReport;
 import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteHosts;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.HostOperations;
 import io.raftkit.client.admin.WholeGroups;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -56,6 +58,16 @@ final class ClientHosts implements HostsAccess {
         return client.hosts()
                 .version(host)
                 .exceptionally(failure -> Optional.empty())
+                .join();
+    }
+
+    @Override
+    public List<Risk> risks(NodeId host) {
+        return client.hosts()
+                .risks(host)
+                .exceptionally(failure -> List.of(new Risk(
+                        Risk.Kind.OTHER,
+                        "its risks are not known: " + FailureCode.cause(failure).getMessage())))
                 .join();
     }
 

@@ -3,6 +3,7 @@ package io.raftkit.cli.cluster;
 import io.raftkit.client.HostReport;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +25,9 @@ public interface HostsAccess extends AutoCloseable {
 
     /** The version of RaftKit on a host that has answered in {@link #reports}; empty if it names none. */
     Optional<String> version(NodeId host);
+
+    /** The risks of such a host. */
+    List<Risk> risks(NodeId host);
 
     /** Opens a backup of a group, preferably at the first of these hosts. */
     SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.cluster.Deployment.Group;
 import io.raftkit.client.HostReport;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.io.IOException;
 import java.util.List;
@@ -22,7 +23,7 @@ final class HostsSummary {
      * Prints each host, and the groups with a problem of their own. Groups that only lack a host are counted in its
      * row. Returns whether all is well; a host that is gone and is no member of any group does not count.
      */
-    static boolean show(HostsAccess servers, ServerOptions options) throws IOException {
+    static boolean show(HostsAccess servers, ServerOptions options, boolean ignoresRisks) throws IOException {
         Deployment deployment = new Deployment(servers.reports());
         Map<NodeId, Long> memberships = deployment.groups().stream()
                 .flatMap(group -> group.members().stream())
@@ -36,16 +37,24 @@ final class HostsSummary {
         ObjectNode document = Cluster.JSON.createObjectNode();
         document.put("groups", deployment.groups().size()).put("degraded", degraded);
         Table hosts = new Table("HOST", "REPLICAS", "LEADERS", "TROUBLED", "PROBLEM");
+        Map<NodeId, List<Risk>> risks =
+                deployment.answering().stream().collect(Collectors.toMap(id -> id, servers::risks));
         for (HostReport host : deployment.hosts()) {
-            add(host, memberships.getOrDefault(host.host(), 0L), hosts, document.withObject("/hosts"));
+            NodeId id = host.host();
+            document.withObject("/hosts")
+                    .set(
+                            id.value(),
+                            add(host, memberships.getOrDefault(id, 0L), risks.getOrDefault(id, List.of()), hosts));
         }
         for (NodeId id : deployment.answering()) {
             servers.version(id)
                     .ifPresent(version -> document.withObject("/hosts")
                             .withObjectProperty(id.value())
-                            .put("version", version));
+                            .put("version", version)
+                            .set("risks", RiskSummary.json(risks.getOrDefault(id, List.of()))));
         }
-        hosts.annotate(VersionSummary.ofHosts(document.path("hosts")));
+        List<Risk> allRisks = risks.values().stream().flatMap(List::stream).toList();
+        hosts.annotate(VersionSummary.ofHosts(document.path("hosts")) + RiskSummary.note(allRisks));
         document.set("troubled", json(deployment, troubled));
         options.print(document, hosts);
         options.progress("");
@@ -62,11 +71,12 @@ final class HostsSummary {
         if (troubled.size() > MAX_GROUPS) {
             options.progress("and " + (troubled.size() - MAX_GROUPS) + " more: see 'raftkit group list --trouble'");
         }
-        return troubled.isEmpty() && degraded == 0;
+        return troubled.isEmpty() && degraded == 0 && (ignoresRisks || !RiskSummary.hasAlarm(allRisks));
     }
 
-    private static void add(HostReport host, long memberships, Table table, ObjectNode hosts) {
-        ObjectNode view = hosts.putObject(host.host().value());
+    /** Adds the row of a host, and returns it as JSON. */
+    private static ObjectNode add(HostReport host, long memberships, List<Risk> risks, Table table) {
+        ObjectNode view = Cluster.JSON.createObjectNode();
         if (host.problem().isEmpty()) {
             long leaders = host.replicas().stream()
                     .filter(each -> each.role() == ServerRole.LEADER)
@@ -76,7 +86,7 @@ final class HostsSummary {
                     .count();
             view.put("replicas", host.replicas().size()).put("leaders", leaders).put("troubled", troubled);
             view.put("reason", "");
-            table.add(host.host(), host.replicas().size(), leaders, troubled, "");
+            table.add(host.host(), host.replicas().size(), leaders, troubled, RiskSummary.problem("", risks));
         } else {
             String reason = Deployment.isDown(host)
                     ? "no answer, member of " + count(memberships, "group") + ": " + host.problem()
@@ -84,6 +94,7 @@ final class HostsSummary {
             view.put("reason", reason);
             table.add(host.host(), "-", "-", "-", reason);
         }
+        return view;
     }
 
     /** A number with its noun. */

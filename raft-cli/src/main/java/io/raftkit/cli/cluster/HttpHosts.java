@@ -5,6 +5,7 @@ import io.raftkit.client.HostReport;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.spi.SnapshotStream;
@@ -23,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -46,8 +48,8 @@ final class HttpHosts implements HostsAccess {
     /** The addresses for other hosts, as far as a host has named them. */
     private final Map<NodeId, String> addresses = new HashMap<>();
 
-    /** The version of RaftKit on each host that has answered; empty before 0.4.0. */
-    private final Map<NodeId, String> versions = new HashMap<>();
+    /** The status of each host that has answered. */
+    private final Map<NodeId, JsonNode> statuses = new HashMap<>();
 
     HttpHosts(HttpAccess first) {
         this.first = first;
@@ -71,7 +73,7 @@ final class HttpHosts implements HostsAccess {
             throw new IOException(first + " is a lone node, not a host of groups");
         }
         servers.put(id(own.path("id")), first);
-        versions.put(id(own.path("id")), own.path("version").asText());
+        statuses.put(id(own.path("id")), own);
         Set<String> tried = new HashSet<>();
         Deque<JsonNode> named = new ArrayDeque<>();
         own.path("hosts").forEach(named::add);
@@ -97,7 +99,7 @@ final class HttpHosts implements HostsAccess {
             JsonNode status = server.get("/status");
             if (isOfHost(status) && status.path("id").asText().equals(id.value())) {
                 servers.put(id, server);
-                versions.put(id, status.path("version").asText());
+                statuses.put(id, status);
                 problems.remove(id);
                 return Optional.of(status);
             }
@@ -184,7 +186,13 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public Optional<String> version(NodeId host) {
-        return Optional.ofNullable(versions.get(host)).filter(version -> !version.isEmpty());
+        return Optional.ofNullable(statuses.get(host))
+                .map(status -> status.path("version").textValue());
+    }
+
+    @Override
+    public List<Risk> risks(NodeId host) {
+        return RiskSummary.parse(Objects.requireNonNull(statuses.get(host)));
     }
 
     private static List<HostReport.Replica> replicas(HttpAccess server) throws IOException {

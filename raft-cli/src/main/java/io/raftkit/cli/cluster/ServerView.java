@@ -8,6 +8,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -35,7 +36,8 @@ public record ServerView(
             @Nullable String cause,
             @Nullable List<String> members,
             @Nullable InForce inForce,
-            @Nullable Release release) {}
+            @Nullable Release release,
+            List<Risk> risks) {}
 
     record Log(
             @Nullable Long term,
@@ -55,7 +57,7 @@ public record ServerView(
         return new ServerView(null, reason, List.of(), null, null);
     }
 
-    static ServerView of(ServerReport report, @Nullable ServerVersions versions) {
+    static ServerView of(ServerReport report, @Nullable ServerVersions versions, List<Risk> risks) {
         NodeStatus status = report.status();
         ClusterId cluster = status.configuration().clusterId();
         Levels levels = status.configuration().levels();
@@ -68,7 +70,8 @@ public record ServerView(
                         cluster.equals(ClusterId.NONE) ? null : cluster.toString(),
                         levels.features(),
                         levels.application()),
-                versions == null ? null : release(versions));
+                versions == null ? null : release(versions),
+                risks);
         return new ServerView(
                 status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                 report.health().reason(),
@@ -98,7 +101,8 @@ public record ServerView(
                 view.path("cause").textValue(),
                 texts(view.path("members")),
                 view.has("clusterId") ? inForce : null,
-                view.has("version") ? release : null);
+                view.has("version") ? release : null,
+                RiskSummary.parse(view));
         return new ServerView(
                 view.path("role").textValue(),
                 view.path("reason").asText(),
@@ -120,6 +124,10 @@ public record ServerView(
     /** Whether it has answered, or is connected to a server that has. */
     boolean isRunning() {
         return details != null || seenBy != null;
+    }
+
+    List<Risk> risks() {
+        return details == null ? List.of() : details.risks();
     }
 
     Log log() {
@@ -153,6 +161,7 @@ public record ServerView(
             view.put("version", release.version());
             putIfKnown(view, "supportedFeatureLevel", release.features());
             putIfKnown(view, "supportedApplicationVersion", release.application());
+            view.set("risks", RiskSummary.json(risks()));
         }
         return view;
     }

@@ -1,8 +1,10 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.model.Risk;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -29,7 +31,7 @@ import picocli.CommandLine.Spec;
             "  raftkit status --group orders-7",
             "  raftkit status --client n1=host1:7100,n2=host2:7100,n3=host3:7100 --plain-text",
             "",
-            "Exit codes: 0 if there is a leader and no problem is shown, 1 if not, 2 on wrong usage."
+            "Exit codes: 0 if there is a leader and no problem or risk is shown, 1 if not, 2 on wrong usage."
         })
 public final class StatusCommand implements Callable<Integer> {
     @Mixin
@@ -42,6 +44,9 @@ public final class StatusCommand implements Callable<Integer> {
             names = "--ignore-problems",
             description = "Exit with 0 if there is a leader and every member answers. For hosts, it needs --group.")
     private boolean ignoresProblems;
+
+    @Option(names = "--ignore-risks", description = "Show risks, but exit with 0 if nothing else is wrong.")
+    private boolean ignoresRisks;
 
     @Spec
     private @Nullable CommandSpec command;
@@ -58,7 +63,7 @@ public final class StatusCommand implements Callable<Integer> {
             if (lone == null && ignoresProblems) {
                 throw new IOException("these servers are hosts of groups: --ignore-problems needs --group");
             }
-            return watch(() -> lone == null ? HostsSummary.show(servers, cluster) : show(lone.servers()));
+            return watch(() -> lone == null ? HostsSummary.show(servers, cluster, ignoresRisks) : show(lone.servers()));
         }
     }
 
@@ -89,9 +94,9 @@ public final class StatusCommand implements Callable<Integer> {
                     Objects.toString(view.log().committed(), "-"),
                     Objects.toString(view.log().applied(), "-"),
                     String.join(", ", view.connected()),
-                    view.reason());
+                    RiskSummary.problem(view.reason(), view.risks()));
         });
-        table.annotate(VersionSummary.ofNodes(document));
+        table.annotate(VersionSummary.ofNodes(document) + RiskSummary.note(risks(nodes)));
         cluster.print(document, table);
         if (nodes.values().stream().anyMatch(view -> view.seenBy() != null) && !cluster.isJson()) {
             cluster.out()
@@ -101,14 +106,22 @@ public final class StatusCommand implements Callable<Integer> {
         return nodes.values().stream().anyMatch(view -> "leader".equals(view.role())) && isAcceptable(nodes);
     }
 
+    private static List<Risk> risks(Map<String, ServerView> nodes) {
+        return nodes.values().stream().flatMap(view -> view.risks().stream()).toList();
+    }
+
     private boolean isAcceptable(Map<String, ServerView> nodes) {
-        if (nodes.values().stream().map(ServerView::reason).allMatch(String::isEmpty)) {
+        boolean isHealthy = nodes.values().stream().map(ServerView::reason).allMatch(String::isEmpty);
+        if (isHealthy && (ignoresRisks || !RiskSummary.hasAlarm(risks(nodes)))) {
             return true;
         }
         boolean allAnswer = nodes.values().stream().allMatch(ServerView::isRunning);
         if (allAnswer && !ignoresProblems && !isWatching) {
             PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
-            errors.println("error: a member has a problem; with --ignore-problems, the exit code is 0 all the same");
+            errors.println(
+                    isHealthy
+                            ? "error: a member has a risk; with --ignore-risks, the exit code is 0 all the same"
+                            : "error: a member has a problem; with --ignore-problems, the exit code is 0 all the same");
             errors.flush();
         }
         return allAnswer && ignoresProblems;

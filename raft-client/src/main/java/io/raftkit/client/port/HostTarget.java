@@ -153,7 +153,9 @@ public final class HostTarget implements PortTarget {
     CompletableFuture<Bytes> serve(Frame request, String token) {
         Operation operation = Requests.operation(request).orElseThrow();
         return switch (operation) {
-            case LIST_GROUPS -> completedFuture(HostReports.encode(HostReports.of(host, request.text())));
+            case LIST_GROUPS ->
+                completedFuture(HostReports.encode(
+                        HostReports.of(host, request.text()), request.text().isEmpty() ? host.risks() : List.of()));
             case DRAIN -> operations.drain(endpoints(request)).thenApply(done -> Bytes.EMPTY);
             default -> change(operation, request, token).thenApply(done -> Bytes.EMPTY);
         };

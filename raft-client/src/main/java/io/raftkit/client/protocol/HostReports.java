@@ -11,6 +11,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -62,7 +63,7 @@ public final class HostReports {
     }
 
     /** The encoded form. Later versions may only append to it. */
-    public static Bytes encode(HostReport report) {
+    public static Bytes encode(HostReport report, List<Risk> risks) {
         ByteArrayOutputStream encoded = new ByteArrayOutputStream();
         try (DataOutputStream target = new DataOutputStream(encoded)) {
             target.writeUTF(report.host().value());
@@ -79,6 +80,7 @@ public final class HostReports {
                 target.writeUTF(replica.problem());
             }
             target.writeUTF(RaftKitVersion.current());
+            RiskReports.write(risks, target);
         } catch (IOException e) {
             throw new IllegalArgumentException("this report cannot be sent: " + e.getMessage(), e);
         }
@@ -98,10 +100,24 @@ public final class HostReports {
     public static Optional<String> decodeVersion(Bytes encoded) {
         try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {
             var unused = read(source);
-            return source.available() == 0 ? Optional.empty() : Optional.of(source.readUTF());
+            return version(source);
         } catch (IOException e) {
             throw new IllegalArgumentException("the version of a host is incomplete", e);
         }
+    }
+
+    /** The risks that follow a report; none from a host before 0.4.0. */
+    public static List<Risk> decodeRisks(Bytes encoded) {
+        try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {
+            var unused = read(source);
+            return version(source).isEmpty() ? List.of() : RiskReports.read(source);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the risks of a host are incomplete", e);
+        }
+    }
+
+    private static Optional<String> version(DataInputStream source) throws IOException {
+        return source.available() == 0 ? Optional.empty() : Optional.of(source.readUTF());
     }
 
     private static HostReport read(DataInputStream source) {

@@ -11,6 +11,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -33,9 +34,9 @@ public final class ServerReports {
 
     private ServerReports() {}
 
-    /** The encoded report of a node, with its versions. */
+    /** The encoded report of a node, with its versions and risks. */
     public static Bytes describe(RaftNode node) {
-        return encode(of(node), new ServerVersions(RaftKitVersion.current(), node.supportedLevels()));
+        return encode(of(node), new ServerVersions(RaftKitVersion.current(), node.supportedLevels()), node.risks());
     }
 
     static ServerReport of(RaftNode node) {
@@ -49,7 +50,7 @@ public final class ServerReports {
     }
 
     /** The encoded form; without versions, that of 0.3.0. Later versions may only append to it. */
-    static Bytes encode(ServerReport report, @Nullable ServerVersions versions) {
+    static Bytes encode(ServerReport report, @Nullable ServerVersions versions, List<Risk> risks) {
         NodeStatus status = report.status();
         NodeHealth health = report.health();
         List<NodeId> connected = report.connected();
@@ -83,6 +84,7 @@ public final class ServerReports {
                 target.writeUTF(versions.raftKit());
                 target.writeInt(versions.supported().features());
                 target.writeInt(versions.supported().application());
+                RiskReports.write(risks, target);
             }
         } catch (IOException e) {
             throw new IllegalArgumentException("this status cannot be sent: " + e.getMessage(), e);
@@ -103,12 +105,26 @@ public final class ServerReports {
     public static Optional<ServerVersions> decodeVersions(Bytes encoded) {
         try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {
             var unused = read(source);
-            return source.available() == 0
-                    ? Optional.empty()
-                    : Optional.of(new ServerVersions(source.readUTF(), new Levels(source.readInt(), source.readInt())));
+            return versions(source);
         } catch (IOException e) {
             throw new IllegalArgumentException("the versions of a server are incomplete", e);
         }
+    }
+
+    /** The risks that follow a report; none from a server before 0.4.0. */
+    public static List<Risk> decodeRisks(Bytes encoded) {
+        try (DataInputStream source = new DataInputStream(encoded.asInputStream())) {
+            var unused = read(source);
+            return versions(source).isEmpty() ? List.of() : RiskReports.read(source);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the risks of a server are incomplete", e);
+        }
+    }
+
+    private static Optional<ServerVersions> versions(DataInputStream source) throws IOException {
+        return source.available() == 0
+                ? Optional.empty()
+                : Optional.of(new ServerVersions(source.readUTF(), new Levels(source.readInt(), source.readInt())));
     }
 
     private static ServerReport read(DataInputStream source) {

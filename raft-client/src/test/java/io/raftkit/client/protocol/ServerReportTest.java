@@ -31,7 +31,7 @@ class ServerReportTest {
                 new NodeHealth(true, true, Duration.ZERO, ""),
                 List.of());
 
-        Bytes encoded = ServerReports.encode(report, null);
+        Bytes encoded = ServerReports.encode(report, null, List.of());
 
         assertThat(HexFormat.of().formatHex(encoded.toByteArray())).contains(lengthAndFormat);
         assertThat(ServerReports.decode(encoded)).isEqualTo(report);
@@ -45,20 +45,20 @@ class ServerReportTest {
                 new NodeHealth(true, true, Duration.ZERO, ""),
                 List.of());
         ServerVersions versions = new ServerVersions("0.4.0", new Levels(2, 7));
-        Bytes encoded = ServerReports.encode(report, versions);
+        Bytes encoded = ServerReports.encode(report, versions, List.of());
 
         assertThat(encoded.toByteArray())
-                .startsWith(ServerReports.encode(report, null).toByteArray());
+                .startsWith(ServerReports.encode(report, null, List.of()).toByteArray());
         assertThat(ServerReports.decode(encoded)).isEqualTo(report);
         assertThat(ServerReports.decodeVersions(encoded)).contains(versions);
-        assertThat(ServerReports.decodeVersions(ServerReports.encode(report, null)))
+        assertThat(ServerReports.decodeVersions(ServerReports.encode(report, null, List.of())))
                 .isEmpty();
     }
 
     @Test
     void versionOfAHostFollowsTheReportOfEarlierReleases() {
         byte[] earlier = HexFormat.of().parseHex("00016100016200000000");
-        Bytes encoded = HostReports.encode(HostReports.decode(Bytes.wrap(earlier)));
+        Bytes encoded = HostReports.encode(HostReports.decode(Bytes.wrap(earlier)), List.of());
 
         assertThat(encoded.toByteArray()).startsWith(earlier);
         assertThat(HostReports.decodeVersion(encoded)).contains(RaftKitVersion.current());

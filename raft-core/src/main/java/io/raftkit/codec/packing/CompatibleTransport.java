@@ -13,8 +13,10 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RequestId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * <p>A receiver before 0.4.0 finds no request for that response, and drops it. The lists below never grow, so a new
  * kind of message or outcome is packed without a change here.
  */
-public final class CompatibleTransport implements Transport {
+public final class CompatibleTransport implements Transport, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(CompatibleTransport.class);
 
     /** The request number of a packed message. Random, and part of the wire format. */
@@ -180,6 +182,11 @@ public final class CompatibleTransport implements Transport {
     @Override
     public Optional<Instant> certificateExpiry() {
         return transport.certificateExpiry();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(transport);
     }
 
     @Override

@@ -9,8 +9,10 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One group's view of a {@link SharedTransport}. An exception of the group's node fails only that node. */
-final class GroupTransport implements Transport {
+final class GroupTransport implements Transport, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransport.class);
 
     private final GroupId group;
@@ -137,6 +139,11 @@ final class GroupTransport implements Transport {
     @Override
     public Optional<Instant> certificateExpiry() {
         return transport.certificateExpiry();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(transport);
     }
 
     /** Tells the other replicas, which then need not wait for an election timeout. The connections stay. */

@@ -6,8 +6,10 @@ import io.raftkit.error.TransportException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>The connections belong to no cluster: they name the deployment as their group, and the host's incarnation. Each
  * view checks the cluster of its own messages.
  */
-public final class SharedTransport implements AutoCloseable {
+public final class SharedTransport implements AutoCloseable, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTransport.class);
 
     private final Transport transport;
@@ -123,6 +125,11 @@ public final class SharedTransport implements AutoCloseable {
     /** The other servers that are members of at least one running group. The set never changes. */
     public Set<NodeId> peers() {
         return addresses.members();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(transport);
     }
 
     /** Closes the transport, and with it its loop. Close the groups first. */

@@ -3,7 +3,9 @@ package io.raftkit.runtime.state;
 import io.raftkit.machines.Names;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The type of a wrapper, such as {@code StateMachines} or that of a {@code Protocol}, decides where the state is. It
  * counts as used if any state machine inside it is.
  */
-public final class ApplicationState {
+public final class ApplicationState implements RiskSource {
     private final StateMachine machine;
 
     /** Commits the state; null if that is on the heap. */
@@ -134,5 +136,10 @@ public final class ApplicationState {
     /** Ends a {@link #claim} that succeeded. */
     public void release() {
         layers.forEach(UsedStateMachines::release);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return layers.stream().flatMap(layer -> RiskSource.of(layer).stream()).toList();
     }
 }

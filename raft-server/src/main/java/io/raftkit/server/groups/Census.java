@@ -6,6 +6,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,7 @@ final class Census {
     final Map<String, Integer> causes = new TreeMap<>();
 
     final long takenAt;
+    final List<Risk> risks;
 
     /** The groups that count this host as a member, and have no replica here. */
     final int missing;
@@ -51,8 +53,10 @@ final class Census {
 
     Census(RaftHost host, long now) {
         takenAt = now;
+        risks = host.risks();
         missing = host.missing().size();
-        List<List<GroupRow>> byRank = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        List<List<GroupRow>> byRank =
+                List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         for (GroupId group : host.stored()) {
             GroupRow row = GroupRow.of(host, group);
             byRank.get(row.rank()).add(row);

@@ -9,6 +9,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import io.raftkit.server.routes.StatusDocument;
 import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.server.setup.ErrorText;
@@ -26,7 +27,12 @@ import org.jspecify.annotations.Nullable;
  * @param peers the other members
  */
 record GroupRow(
-        GroupId name, @Nullable NodeStatus status, NodeHealth health, List<NodeGauges.Peer> peers, boolean isQuiet) {
+        GroupId name,
+        @Nullable NodeStatus status,
+        NodeHealth health,
+        List<NodeGauges.Peer> peers,
+        boolean isQuiet,
+        List<Risk> risks) {
     static GroupRow of(RaftHost host, GroupId name) {
         RaftNode node = host.node(name).orElse(null);
         if (node == null) {
@@ -34,14 +40,19 @@ record GroupRow(
                     .map(cause -> "it could not be started: " + ErrorText.of(cause))
                     .orElse("its replica is stored, but does not run");
             return new GroupRow(
-                    name, null, new NodeHealth(false, false, Duration.ZERO, reason, Cause.STOPPED), List.of(), false);
+                    name,
+                    null,
+                    new NodeHealth(false, false, Duration.ZERO, reason, Cause.STOPPED),
+                    List.of(),
+                    false,
+                    List.of());
         }
         NodeHealth health = node.health();
         if (!health.isLive()) {
-            return new GroupRow(name, node.status(), health, List.of(), false);
+            return new GroupRow(name, node.status(), health, List.of(), false, node.risks());
         }
         NodeGauges gauges = node.gauges();
-        return new GroupRow(name, node.status(), health, gauges.peers(), gauges.isQuiet());
+        return new GroupRow(name, node.status(), health, gauges.peers(), gauges.isQuiet(), node.risks());
     }
 
     boolean isTroubled() {
@@ -53,9 +64,13 @@ record GroupRow(
         return !isTroubled() && !missing().isEmpty();
     }
 
+    boolean isAtRisk() {
+        return risks.stream().anyMatch(risk -> risk.kind().isAlarm());
+    }
+
     /** 0 for the rows that an operator should see first. */
     int rank() {
-        return isTroubled() ? 0 : isDegraded() ? 1 : 2;
+        return isTroubled() ? 0 : isAtRisk() ? 1 : isDegraded() ? 2 : 3;
     }
 
     /** Whether the name contains the text, in any case. */
@@ -97,6 +112,9 @@ record GroupRow(
         if (isTroubled()) {
             row.put("cause", health.cause().name().toLowerCase(Locale.ROOT));
             row.put("reason", health.reason());
+        }
+        if (!risks.isEmpty()) {
+            row.put("risks", StatusDocument.risks(risks));
         }
         return row;
     }

@@ -11,6 +11,7 @@ import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.routes.OtherServers;
+import io.raftkit.server.routes.StatusDocument;
 import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.server.setup.Json;
@@ -53,6 +54,7 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
         operations.lastDrain().ifPresent(drain -> document.put("drain", drain(drain, census)));
         view.host().failure().ifPresent(cause -> document.put("failure", ErrorText.of(cause)));
         document.put("version", RaftKitVersion.current());
+        document.put("risks", StatusDocument.risks(census.risks));
         return document;
     }
 
@@ -110,7 +112,7 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
         List<GroupRow> rows = view.host().stored().stream()
                 .filter(name -> name.value().compareTo(after) > 0 && GroupRow.matches(name, find))
                 .map(name -> GroupRow.of(view.host(), name))
-                .filter(row -> !isOnlyTrouble || row.isTroubled() || row.isDegraded())
+                .filter(row -> !isOnlyTrouble || row.isTroubled() || row.isDegraded() || row.isAtRisk())
                 .limit(limit + 1)
                 .toList();
         Map<String, @Nullable Object> document = new LinkedHashMap<>();

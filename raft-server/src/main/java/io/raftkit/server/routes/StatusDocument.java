@@ -7,6 +7,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.SnapshotProgress;
 import io.raftkit.server.setup.ClusterNode;
@@ -31,6 +32,19 @@ public final class StatusDocument {
         document.put("applicationVersion", configuration.levels().application());
         document.put("supportedFeatureLevel", supported.features());
         document.put("supportedApplicationVersion", supported.application());
+        return document;
+    }
+
+    /** The value of the field {@code risks}. */
+    public static List<Map<String, Object>> risks(List<Risk> risks) {
+        return risks.stream().map(StatusDocument::risk).toList();
+    }
+
+    private static Map<String, Object> risk(Risk risk) {
+        Map<String, Object> document = new LinkedHashMap<>();
+        document.put("kind", risk.kind().label());
+        document.put("alarm", risk.kind().isAlarm());
+        document.put("description", risk.description());
         return document;
     }
 

@@ -47,6 +47,7 @@ final class NodeView {
         view.put("matches", matches);
         view.put("stages", stages(node, registry));
         view.putAll(StatusDocument.versions(status.configuration(), node.supportedLevels()));
+        view.put("risks", StatusDocument.risks(node.risks()));
         return view;
     }
 

@@ -5,9 +5,11 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.log.SegmentedLog;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * RaftNode node = RaftNode.builder().log(MapDbLogStore.open(Path.of("/var/lib/app/n1"))) ...
  * }</pre>
  */
-public final class MapDbLogStore implements LogStore {
+public final class MapDbLogStore implements LogStore, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(MapDbLogStore.class);
 
     private final StoreDirectory directory;
@@ -142,6 +144,11 @@ public final class MapDbLogStore implements LogStore {
             throw new IllegalStateException("the log in " + directory + " must be recovered first");
         }
         return store;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(running);
     }
 
     /**

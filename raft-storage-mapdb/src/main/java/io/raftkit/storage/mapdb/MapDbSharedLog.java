@@ -3,7 +3,9 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.error.DamagedLogException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
@@ -11,6 +13,7 @@ import io.raftkit.storage.mapdb.shared.SharedSegmentLog;
 import io.raftkit.store.SharedStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -31,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * RaftHost host = RaftHost.builder().log(MapDbSharedLog.open(Path.of("/var/lib/app/n1/log"))) ...
  * }</pre>
  */
-public final class MapDbSharedLog implements SharedLog {
+public final class MapDbSharedLog implements SharedLog, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(MapDbSharedLog.class);
 
     private final StoreDirectory directory;
@@ -132,6 +135,12 @@ public final class MapDbSharedLog implements SharedLog {
             throw new IllegalStateException("the log in " + directory + " must be recovered first");
         }
         return now;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        Running now = running;
+        return now == null ? List.of() : now.store().risks();
     }
 
     /**

@@ -1,15 +1,18 @@
 package io.raftkit.storage.mapdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.RiskSource;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 
 /**
  * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries, and
  * extend {@link #restore}, after which they must get their collections again.
  */
-public abstract class MapDbStateMachine implements DurableStateMachine, AutoCloseable {
+public abstract class MapDbStateMachine implements DurableStateMachine, AutoCloseable, RiskSource {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -50,6 +53,11 @@ public abstract class MapDbStateMachine implements DurableStateMachine, AutoClos
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(state);
     }
 
     @Override

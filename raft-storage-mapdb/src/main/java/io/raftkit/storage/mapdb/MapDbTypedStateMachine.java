@@ -1,11 +1,14 @@
 package io.raftkit.storage.mapdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine.Commit;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
 
 /**
  * A {@link MapDbStateMachine} whose commands, queries and results are values. Give the node {@code
@@ -15,7 +18,8 @@ import java.io.InputStream;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public abstract class MapDbTypedStateMachine<C, Q, R> implements DurableTypedStateMachine<C, Q, R>, AutoCloseable {
+public abstract class MapDbTypedStateMachine<C, Q, R>
+        implements DurableTypedStateMachine<C, Q, R>, AutoCloseable, RiskSource {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -56,6 +60,11 @@ public abstract class MapDbTypedStateMachine<C, Q, R> implements DurableTypedSta
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(state);
     }
 
     @Override

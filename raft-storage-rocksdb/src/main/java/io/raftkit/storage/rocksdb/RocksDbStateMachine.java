@@ -1,16 +1,19 @@
 package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.RiskSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A state machine that keeps its state in a {@link RocksDbState}. Subclasses apply commands and answer queries.
  * Close it after the node.
  */
-public abstract class RocksDbStateMachine implements DurableStateMachine, AutoCloseable {
+public abstract class RocksDbStateMachine implements DurableStateMachine, AutoCloseable, RiskSource {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -61,6 +64,11 @@ public abstract class RocksDbStateMachine implements DurableStateMachine, AutoCl
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(state);
     }
 
     @Override

@@ -1,12 +1,15 @@
 package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine.Commit;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A {@link RocksDbStateMachine} whose commands, queries and results are values. Give the node {@code
@@ -16,7 +19,8 @@ import java.time.Duration;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public abstract class RocksDbTypedStateMachine<C, Q, R> implements DurableTypedStateMachine<C, Q, R>, AutoCloseable {
+public abstract class RocksDbTypedStateMachine<C, Q, R>
+        implements DurableTypedStateMachine<C, Q, R>, AutoCloseable, RiskSource {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -67,6 +71,11 @@ public abstract class RocksDbTypedStateMachine<C, Q, R> implements DurableTypedS
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(state);
     }
 
     @Override

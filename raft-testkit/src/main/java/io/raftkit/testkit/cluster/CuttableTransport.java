@@ -5,8 +5,10 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import java.time.Instant;
 import java.util.List;
@@ -14,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Any transport, which drops messages while either end is isolated, and all of them after {@link #cut}. */
-final class CuttableTransport implements Transport {
+final class CuttableTransport implements Transport, RiskSource {
     private final NodeId self;
     private final Transport transport;
     private final Set<NodeId> isolated;
@@ -97,6 +99,11 @@ final class CuttableTransport implements Transport {
     @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(transport);
     }
 
     @Override

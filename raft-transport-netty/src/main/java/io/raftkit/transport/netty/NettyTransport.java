@@ -6,8 +6,10 @@ import io.raftkit.error.TransportException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import io.raftkit.transport.netty.wire.NettyLibrary;
 import java.time.Instant;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Without {@link NettyOptions#tls} it only uses loopback addresses, unless the options allow
  * {@linkplain NettyOptions#plainText plain text} because the network is trusted.
  */
-public final class NettyTransport implements Transport {
+public final class NettyTransport implements Transport, RiskSource {
     private final NettyOptions options;
     private final UnaryOperator<HostPort> listenAddress;
     private final AtomicBoolean started = new AtomicBoolean();
@@ -233,6 +235,11 @@ public final class NettyTransport implements Transport {
             throw new IllegalStateException("the transport was not started");
         }
         return present;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(running);
     }
 
     @Override

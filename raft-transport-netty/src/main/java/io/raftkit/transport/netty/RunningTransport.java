@@ -19,7 +19,9 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport.Local;
 import io.raftkit.spi.Transport.Receiver;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
@@ -36,7 +38,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.UnaryOperator;
 
 /** A started {@link NettyTransport}: one event loop, with its listening socket and connections. */
-final class RunningTransport {
+final class RunningTransport implements RiskSource {
     /** Limits the copies in direct memory: further messages stay in {@link SendQueue}, which shares their bytes. */
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
@@ -307,5 +309,10 @@ final class RunningTransport {
             }
         }
         return false;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return context.log().risks();
     }
 }

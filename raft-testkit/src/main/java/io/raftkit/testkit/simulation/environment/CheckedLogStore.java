@@ -3,8 +3,10 @@ package io.raftkit.testkit.simulation.environment;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.testkit.simulation.observation.LogImage;
 import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Violation;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Wraps a log store under test, or one replica of a shared log. Compares all reads with the writes before them, and
  * reports to the observers when writes become durable.
  */
-final class CheckedLogStore implements LogStore {
+final class CheckedLogStore implements LogStore, RiskSource {
     private record Change(long number, @Nullable LogWrite write, LogId reset, long resetHash) {
         void apply(LogImage image) {
             if (write == null) {
@@ -212,6 +214,11 @@ final class CheckedLogStore implements LogStore {
         List<LogEntry> live =
                 view.log().read(Math.max(compacted, view.log().base().index()), Long.MAX_VALUE, Long.MAX_VALUE);
         return LogEntry.sizeBytes(live) + (long) recordBytes * live.size();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(store);
     }
 
     /** Unless a write has failed, all writes are durable afterwards. */

@@ -4,8 +4,10 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.RiskSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps a log store under test, whose files crash together with its node. {@link CheckedLogStore} checks it. */
-public final class UserLogStore implements CrashableLogStore {
+public final class UserLogStore implements CrashableLogStore, RiskSource {
     private static final int MAX_CHANGES_IN_CRASH = 8;
 
     private final UserLogDisk userDisk;
@@ -109,6 +111,11 @@ public final class UserLogStore implements CrashableLogStore {
     @Override
     public boolean isDurable() {
         return store.isDurable();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(store);
     }
 
     @Override

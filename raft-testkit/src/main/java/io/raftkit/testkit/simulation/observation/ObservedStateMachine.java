@@ -1,6 +1,8 @@
 package io.raftkit.testkit.simulation.observation;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -8,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalInt;
 
 /**
@@ -17,7 +20,7 @@ import java.util.OptionalInt;
  * state that gave it. Both numbers have eight bytes. With them, {@code Linearizability} checks a history without a
  * search.
  */
-public class ObservedStateMachine implements StateMachine {
+public class ObservedStateMachine implements StateMachine, RiskSource {
     private final StateMachine machine;
     final NodeView view;
     final Observer observer;
@@ -116,5 +119,10 @@ public class ObservedStateMachine implements StateMachine {
         digest = header.readLong();
         machine.restore(source);
         observer.restored(view, lastIndex, digest);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(machine);
     }
 }

@@ -3,8 +3,12 @@ package io.raftkit.transport.netty.wire;
 import io.raftkit.error.TransportException;
 import io.raftkit.libraries.Library;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -19,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. It remembers a limited number of problems, because any client can cause new ones.
  */
-public final class TransportLog {
+public final class TransportLog implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger("io.raftkit.transport.netty.NettyTransport");
     private static final int MAX_PROBLEMS = 256;
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -29,6 +33,7 @@ public final class TransportLog {
     private final LongSupplier nanoTime;
     private final Consumer<Throwable> onLinkageError;
     private final LongAdder errors = new LongAdder();
+    private final Map<String, Risk> risks = new ConcurrentSkipListMap<>();
 
     /** A logged problem. */
     private record Problem(String reason, long loggedAt) {}
@@ -121,10 +126,22 @@ public final class TransportLog {
         warn(subject + ": " + reason);
     }
 
+    /** Like {@link #warnOnce}, and a risk until it is {@link #resolved}. Strangers must not choose the subject. */
+    public void risk(Risk.Kind kind, String subject, String reason) {
+        risks.put(subject, new Risk(kind, prefix + Endpoint.printable(subject + ": " + reason)));
+        warnOnce(subject, reason);
+    }
+
     /** Ends the problem with {@code subject}: the next one is logged, even if its reason is the same. */
     public void resolved(String subject) {
+        risks.remove(subject);
         synchronized (problems) {
             problems.remove(subject);
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return List.copyOf(risks.values());
     }
 }

@@ -1,0 +1,56 @@
+package io.raftkit.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.raftkit.model.Risk;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Risks in {@code status}. Like {@link VersionSummary}, it adds no line or column. */
+final class RiskSummary {
+
+    private RiskSummary() {}
+
+    /** The risks in a document of a server; none before 0.4.0. */
+    static List<Risk> parse(JsonNode document) {
+        List<Risk> risks = new ArrayList<>();
+        for (JsonNode risk : document.path("risks")) {
+            risks.add(new Risk(
+                    Risk.Kind.ofLabel(risk.path("kind").asText()),
+                    risk.path("description").asText()));
+        }
+        return risks;
+    }
+
+    static JsonNode json(List<Risk> risks) {
+        ArrayNode array = Cluster.JSON.createArrayNode();
+        risks.forEach(risk -> array.addObject()
+                .put("kind", risk.kind().label())
+                .put("alarm", risk.kind().isAlarm())
+                .put("description", risk.description()));
+        return array;
+    }
+
+    /** For the column of problems: the reason of a server's health, and the alarms that it does not name. */
+    static String problem(String reason, List<Risk> risks) {
+        Stream<String> alarms = risks.stream()
+                .filter(risk -> risk.kind().isAlarm() && !reason.contains(risk.description()))
+                .map(risk -> "risk (" + risk.kind().label() + "): " + risk.description());
+        return Stream.concat(Stream.of(reason), alarms)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    /** For the heading, because scripts expect an empty column of problems while a version is held on purpose. */
+    static String note(List<Risk> risks) {
+        return risks.stream().anyMatch(risk -> risk.kind() == Risk.Kind.VERSION_PINNED)
+                ? " (held by newestFeatures)"
+                : "";
+    }
+
+    static boolean hasAlarm(List<Risk> risks) {
+        return risks.stream().anyMatch(risk -> risk.kind().isAlarm());
+    }
+}
