@@ -20,6 +20,8 @@ import io.raftkit.client.port.PortTarget;
 import io.raftkit.client.port.ServedClient;
 import io.raftkit.client.protocol.Limits;
 import io.raftkit.error.TransportException;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.tls.ConnectionSecurity;
 import io.raftkit.transport.netty.tls.PlainText;
@@ -37,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /**
  * A port at which a node, or a host of groups, serves {@link RaftClient}s. It is separate from the port for other
@@ -64,6 +67,7 @@ public final class ClientPort implements AutoCloseable {
     private final ConnectionSecurity security;
     private final ChannelGroup channels;
     private final ClientAuthorizer authorizer;
+    private final RiskSource risks = this::risks;
     private final EventRequestQuota eventQuota = new EventRequestQuota();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
@@ -134,6 +138,7 @@ public final class ClientPort implements AutoCloseable {
         try {
             port.security.requireAllowed(listening);
             port.listen(listening);
+            server.addRiskSource(port.risks);
             port.advertise(Objects.requireNonNullElse(options.advertised(), new HostPort(address.host(), port.port())));
             return port;
         } catch (RuntimeException | Error e) {
@@ -181,7 +186,7 @@ public final class ClientPort implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored")
     private void accept(Channel channel) {
         if (channels.size() > options.maxConnections()) { // includes the listening channel
-            log.warnOnce("refused a client", "there are already maxConnections, " + options.maxConnections());
+            log.recurringRisk("refused a client", "there are already maxConnections, " + options.maxConnections());
             channel.close();
             return;
         }
@@ -211,6 +216,12 @@ public final class ClientPort implements AutoCloseable {
         if (server.refresh()) {
             Map.copyOf(clients).forEach((channel, client) -> client.sendNews(channel));
         }
+    }
+
+    private List<Risk> risks() {
+        return Stream.of(log, security, authorizer)
+                .flatMap(part -> RiskSource.of(part).stream())
+                .toList();
     }
 
     private void checkTokens() {
@@ -286,6 +297,7 @@ public final class ClientPort implements AutoCloseable {
         loop.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS)
                 .awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
         security.close();
+        server.removeRiskSource(risks);
         server.close();
         drained.complete(null);
     }

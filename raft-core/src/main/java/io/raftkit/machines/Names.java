@@ -4,6 +4,8 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.StateMachineException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import java.io.BufferedInputStream;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * first address arrives, it gets the query {@link #PROBE}, which only {@code StateMachines} answers with {@link
  * #ANSWER}. An application that uses no names never sees that query.
  */
-public final class Names {
+public final class Names implements RiskSource {
     /** An address with an empty name, which no state machine can have. */
     public static final Bytes PROBE = Address.nameless();
 
@@ -37,7 +39,7 @@ public final class Names {
     /** Whether the state machine has names; null until it was probed. Written on the apply loop. */
     private volatile @Nullable Boolean exist;
 
-    private boolean hasWarned;
+    private volatile List<Risk> risks = List.of();
 
     /**
      * Creates the names of a node's state machine.
@@ -108,8 +110,11 @@ public final class Names {
             throw new StateMachineException(problem + ": start it with the StateMachines that the command was sent to,"
                     + " or with StateMachines.of(name, ..) of the first if the others were removed");
         }
-        if (!hasWarned) {
-            hasWarned = true;
+        if (risks.isEmpty()) {
+            risks = List.of(new Risk(
+                    Risk.Kind.STATE_IN_DOUBT,
+                    "entry " + context.index() + ": " + problem
+                            + ", which has applied it. Give the server the StateMachines of the others"));
             LOG.warn("entry {}: {}. That one gets it, so its state may be wrong from now on", context.index(), problem);
         }
     }
@@ -125,5 +130,10 @@ public final class Names {
                     + " one without a name: start it with StateMachines.of(name, ..), also if only the first is left");
         }
         return source;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks;
     }
 }

@@ -2,6 +2,8 @@ package io.raftkit.machines;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -9,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * One of several {@code StateMachines}. A snapshot may lack any but the first, which must then be empty again. A state
  * machine has no method for that, so its initial state is captured before its first change.
  */
-public final class Part {
+public final class Part implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(Part.class);
     private static final int MAX_INITIAL_BYTES = 1 << 20;
 
@@ -27,6 +30,7 @@ public final class Part {
     private final boolean isFirst;
 
     private boolean isChanged;
+    private volatile List<Risk> risks = List.of();
 
     /** The state before the first change; null until then, or if it could not be captured. */
     private @Nullable Bytes initial;
@@ -106,10 +110,10 @@ public final class Part {
             machine.restore(initial.asInputStream());
             isChanged = false;
         } else if (isChanged) {
-            LOG.warn(
-                    "the snapshot lacks the state machine {}, which keeps its present state on this server:"
-                            + " restart the server to empty it",
-                    address.name());
+            String problem = "the snapshot lacks the state machine " + address.name()
+                    + ", which keeps its present state on this server: restart the server to empty it";
+            LOG.warn("{}", problem);
+            risks = List.of(new Risk(Risk.Kind.STATE_IN_DOUBT, problem));
         }
     }
 
@@ -136,5 +140,10 @@ public final class Part {
             LOG.info("the initial state of the state machine {} is not kept: {}", address.name(), e.toString());
             return null;
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks;
     }
 }

@@ -1,12 +1,14 @@
 package io.raftkit.machines;
 
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.util.AbstractList;
 import java.util.Collection;
 import java.util.List;
 
 /** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
-public final class Parts extends AbstractList<StateMachine> {
+public final class Parts extends AbstractList<StateMachine> implements RiskSource {
     private final List<Part> parts;
 
     public Parts(Collection<Part> parts) {
@@ -35,5 +37,10 @@ public final class Parts extends AbstractList<StateMachine> {
     /** See {@link Part#resetUnlessInForce}. */
     public void resetUnlessInForce(int applicationVersion) {
         parts.forEach(part -> part.resetUnlessInForce(applicationVersion));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return parts.stream().flatMap(part -> part.risks().stream()).toList();
     }
 }

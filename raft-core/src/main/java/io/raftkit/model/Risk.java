@@ -29,24 +29,27 @@ public record Risk(Kind kind, String description) {
         /** A voter is gone or has no replica, so the cluster has one failure less to spare. */
         VOTER_GONE,
 
-        /** A member has long kept the cluster from a feature level or application version that others support. */
-        VERSION_HELD_BACK,
+        /** A member holds a version back by {@code newestFeatures}, or is not upgraded yet. No alarm. */
+        VERSION_HELD,
 
-        /** {@code newestFeatures} holds the feature level on purpose. This kind {@linkplain #isAlarm is no alarm}. */
-        VERSION_PINNED,
+        /** A member has held a version back for an hour, and {@code newestFeatures} does not explain that. */
+        UPGRADE_STUCK,
 
         /** A certificate or the tokens cannot be reloaded, or a certificate is about to expire. */
         CREDENTIALS,
 
-        /** Committed commands could not be read, or went to the wrong state machine, so the state may be wrong. */
-        COMMANDS_SKIPPED,
+        /** The state may be wrong, for example because committed commands could not be read and were skipped. */
+        STATE_IN_DOUBT,
+
+        /** The node was set up in a way that is unsafe in production, but may be intended. No alarm. */
+        SETUP,
 
         /** Any other condition, or a kind that only the later version of the reporting server knows. */
         OTHER;
 
         /** Whether an operator should act. Only such a risk changes the exit code of {@code raftkit status}. */
         public boolean isAlarm() {
-            return this != VERSION_PINNED;
+            return this != VERSION_HELD && this != SETUP;
         }
 
         /** The name in JSON and metrics, such as {@code snapshots_fail}. */

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeGauges.Follower;
 import io.raftkit.model.NodeGauges.Peer;
 import io.raftkit.model.NodeGauges.Queue;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.Availability;
@@ -44,6 +45,7 @@ final class Gauges {
     private final QuietTime quiet;
     private final HostBeats beats;
     private final EventLoop clock;
+    private final MemberRisks memberRisks;
     private volatile Measured measured = new Measured(0, List.of(), List.of());
     private volatile long uncommittedBytes;
 
@@ -62,7 +64,8 @@ final class Gauges {
             ReplicaComparison comparison,
             QuietTime quiet,
             Hosting hosting,
-            NodeLoops loops) {
+            NodeLoops loops,
+            MemberRisks memberRisks) {
         this.config = settings.config();
         this.growth = new LogGrowth(settings.limits().isShared());
         this.inbox = inbox;
@@ -75,6 +78,7 @@ final class Gauges {
         this.quiet = quiet;
         this.beats = hosting.watch().beats(config);
         this.clock = loops.raft();
+        this.memberRisks = memberRisks;
     }
 
     /** Notes entries that are appended to the log, on the raft loop. */
@@ -89,10 +93,12 @@ final class Gauges {
 
     /** Measures the core, on the raft loop. */
     void measure(RaftCore core, long now) {
-        long lastIndex = core.status(0).lastIndex();
+        NodeStatus status = core.status(0);
+        long lastIndex = status.lastIndex();
         growth.sample(now, lastIndex);
         uncommittedBytes = core.uncommittedBytes();
         List<RaftCore.Replica> replicas = core.followers();
+        memberRisks.measure(status.configuration().levels(), replicas, now);
         measured = new Measured(
                 now,
                 replicas.stream().map(each -> follower(each, lastIndex, now)).toList(),
@@ -103,7 +109,7 @@ final class Gauges {
     }
 
     /** The last heartbeat of a quiet group may be long ago. Only the times have changed since. */
-    private List<Follower> followers() {
+    List<Follower> followers() {
         Measured last = measured;
         if (!quiet.isQuiet()) {
             return last.followers();

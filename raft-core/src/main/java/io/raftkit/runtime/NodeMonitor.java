@@ -63,7 +63,7 @@ public final class NodeMonitor {
     /** See {@code RaftNode.risks}. */
     public List<Risk> risks() {
         NodeComponent started = node.get();
-        return started == null ? List.of() : started.riskCheck().present();
+        return started == null ? List.of() : started.riskCheck().present(started.status());
     }
 
     /** See {@code RaftNode.gauges}. */

@@ -9,6 +9,7 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
@@ -127,9 +128,9 @@ public final class NodeRuntime implements AutoCloseable {
             LOG.info("{} starts with RaftKit {}", settings, RaftKitVersion.current());
         }
         if (commandLimit.isContradictory()) {
-            LOG.warn("{} will refuse some commands: {}", settings, commandLimit);
+            warnOfSetup("will refuse some commands: " + commandLimit);
         }
-        ports.durability().warning().ifPresent(warning -> LOG.warn("{} {}", settings, warning));
+        ports.durability().warning().ifPresent(this::warnOfSetup);
         try {
             // Recover from the stores: nothing is sent or received yet.
             ApplicationState application = ports.application();
@@ -221,6 +222,11 @@ public final class NodeRuntime implements AutoCloseable {
             EventReporter reporter = early.reporter();
             LoopWatch.start(reporter.loop(), loops.disk(), limit, reporter::listenerIsHeldUp);
         }
+    }
+
+    private void warnOfSetup(String warning) {
+        LOG.warn("{} {}", settings, warning);
+        early.risks().begin(warning, Risk.Kind.SETUP, settings + " " + warning);
     }
 
     /** Commands are committed meanwhile, but clients get no results, so a leader hands over its leadership. */

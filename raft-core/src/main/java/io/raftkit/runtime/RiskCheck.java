@@ -1,10 +1,13 @@
 package io.raftkit.runtime;
 
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.checksum.ReplicaComparison;
+import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
-import io.raftkit.runtime.node.Risks;
+import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -14,25 +17,51 @@ import java.util.List;
 @NodeScope
 final class RiskCheck {
 
-    private final Risks reported;
     private final NodePorts ports;
     private final ReplicaComparison comparison;
+    private final NodeSettings settings;
+    private final EarlyParts early;
+    private final MemberRisks members;
+    private final Gauges gauges;
 
     @Inject
-    RiskCheck(Risks reported, NodePorts ports, ReplicaComparison comparison) {
-        this.reported = reported;
+    RiskCheck(
+            NodeSettings settings,
+            EarlyParts early,
+            MemberRisks members,
+            Gauges gauges,
+            NodePorts ports,
+            ReplicaComparison comparison) {
+        this.settings = settings;
+        this.early = early;
+        this.members = members;
+        this.gauges = gauges;
         this.ports = ports;
         this.comparison = comparison;
     }
 
     /** From any thread. */
-    List<Risk> present() {
-        List<Risk> risks = new ArrayList<>(reported.present());
-        List.of(ports.log(), ports.snapshots(), ports.transport(), ports.application())
+    List<Risk> present(NodeStatus status) {
+        List<Risk> risks = new ArrayList<>(early.risks().present());
+        List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }
+        if (status.isLeader() && early.lifecycle().isRunning()) {
+            risks.addAll(members.of(status.configuration(), gauges.followers()));
+        }
+        if (settings.levels().features() < Levels.NEWEST) {
+            risks.add(ownHold(status.configuration().levels().features()));
+        }
         return risks.stream().distinct().toList();
+    }
+
+    private Risk ownHold(int inUse) {
+        int own = settings.levels().features();
+        String setting = settings + " has newestFeatures(" + own + ")";
+        return inUse > own
+                ? new Risk(Risk.Kind.SETUP, setting + " without effect: the cluster uses feature level " + inUse)
+                : new Risk(Risk.Kind.VERSION_HELD, setting + ": remove that setting once you need no downgrade");
     }
 }

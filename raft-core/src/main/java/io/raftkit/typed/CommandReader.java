@@ -3,9 +3,12 @@ package io.raftkit.typed;
 import io.raftkit.error.StateMachineException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Checked;
 import io.raftkit.typed.json.CommandScope;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *   checked by an earlier version      decodeEarlier   the node stops
  * </pre>
  */
-final class CommandReader<C> {
+final class CommandReader<C> implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(CommandReader.class);
 
     /** Bounds the search in a chain of causes, which may have a cycle. */
@@ -32,6 +35,7 @@ final class CommandReader<C> {
     private final boolean isThreadSafe;
     private long skipped;
     private boolean hasIgnoredAField;
+    private volatile List<Risk> risks = List.of();
 
     CommandReader(Codec<C> codec) {
         this.codec = codec;
@@ -117,13 +121,26 @@ final class CommandReader<C> {
             if (!isLegacy) {
                 throwErrorIn(e);
             }
-            IllegalArgumentException reason = isLegacy && objection(command).isEmpty()
+            boolean isTooEarly = isLegacy && objection(command).isEmpty();
+            if (!isTooEarly && risks.isEmpty()) { // every node and version refuses one that is too early
+                risks = List.of(skippedAt(context));
+            }
+            IllegalArgumentException reason = isTooEarly
                     ? new IllegalArgumentException(
                             "it needs feature level 2, which the cluster did not have yet: " + e.getMessage(), e)
                     : e;
             warn(context, reason);
             throw reason;
         }
+    }
+
+    /** Without the parser's message, which may quote the command: the role monitor sees risks. */
+    private static Risk skippedAt(ApplyContext context) {
+        return new Risk(
+                Risk.Kind.STATE_IN_DOUBT,
+                "the command in entry " + entry(context) + " cannot be read and was skipped, but another node or"
+                        + " version may have applied it: see the log, and start a version that reads it. If it"
+                        + " was never valid, take a snapshot and restart the node");
     }
 
     /** A parser may wrap an {@link Error}, which need not happen on other nodes, and so must not become a refusal. */
@@ -150,5 +167,10 @@ final class CommandReader<C> {
 
     static String entry(ApplyContext context) {
         return context.index() + "@" + context.term();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks;
     }
 }

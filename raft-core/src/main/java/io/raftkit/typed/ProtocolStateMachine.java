@@ -1,6 +1,8 @@
 package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A {@link TypedStateMachine} as the state machine of a node: decodes commands and queries, and encodes results. */
-class ProtocolStateMachine<C, Q, R> implements StateMachine {
+class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolStateMachine.class);
 
     /** The codecs of queries, and the function that answers them. */
@@ -100,5 +102,10 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine {
     @Override
     public void sessionEnded(ApplyContext context, long session) {
         machine.sessionEnded(context, session);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return commands.risks();
     }
 }

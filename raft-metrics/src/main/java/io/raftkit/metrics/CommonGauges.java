@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,10 @@ final class CommonGauges {
         added.add(gauge("log.index", null, Tags.of("position", "applied"), all -> all.applied));
         added.add(gauge("log.index", null, Tags.of("position", "snapshot"), all -> all.snapshot));
         added.add(difference(self));
+        for (Risk.Kind kind : Risk.Kind.values()) {
+            Tags of = Tags.of("kind", kind.label(), "alarm", String.valueOf(kind.isAlarm()));
+            added.add(flag("risk", of, all -> all.risks.stream().anyMatch(risk -> risk.kind() == kind)));
+        }
         return added;
     }
 

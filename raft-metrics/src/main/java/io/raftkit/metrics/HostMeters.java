@@ -148,6 +148,7 @@ final class HostMeters implements HostListener {
             groups.values().forEach(group -> totals.add(group.node()));
             totals.addAbsent(Math.max(0, host.stored().size() - totals.groups), Cause.STOPPED);
             totals.addAbsent(host.missing().size(), Cause.LOST_DATA);
+            totals.risks = host.risks();
             reading = new Reading(totals, now());
             latest = reading;
         }

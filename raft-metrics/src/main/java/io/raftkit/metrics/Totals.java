@@ -8,9 +8,11 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -37,6 +39,7 @@ final class Totals {
     long sessions;
     boolean isDiskFull;
     double certificateExpiry = Double.NaN;
+    List<Risk> risks = List.of();
 
     private final Map<ServerRole, Integer> roles = new EnumMap<>(ServerRole.class);
     private final Map<Cause, Integer> causes = new EnumMap<>(Cause.class);
@@ -50,6 +53,7 @@ final class Totals {
     static Totals of(RaftNode node) {
         Totals totals = new Totals();
         totals.add(node, node.health());
+        totals.risks = node.risks();
         return totals;
     }
 

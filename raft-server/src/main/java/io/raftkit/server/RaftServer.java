@@ -111,6 +111,10 @@ public final class RaftServer implements AutoCloseable {
             return spec.spelling().refusingAs(IllegalArgumentException::new, () -> {
                 security.start(timer);
                 served.start();
+                served.addRiskSource(security);
+                served.addRiskSource(() -> spec.warnings().stream()
+                        .map(line -> new Risk(Risk.Kind.SETUP, line))
+                        .toList());
                 ports.open();
                 return this;
             });

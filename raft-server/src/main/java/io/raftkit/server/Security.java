@@ -7,6 +7,7 @@ import io.raftkit.client.access.Role;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.settings.ApplicationSpec;
 import io.raftkit.server.settings.SecuritySpec;
@@ -15,6 +16,7 @@ import io.raftkit.server.settings.Settings;
 import io.raftkit.server.setup.JoinRules;
 import io.raftkit.server.setup.TokenFile;
 import io.raftkit.spi.Admission;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.transport.netty.HostPort;
 import java.util.EnumMap;
 import java.util.List;
@@ -30,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies one {@link AccessPolicy} to the ports of a server, and to nodes that ask to join. */
-final class Security {
+final class Security implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(RaftServer.class);
 
     private final ServerSpec spec;
@@ -145,5 +147,13 @@ final class Security {
         boolean isAnnouncedOnly = settings.has(Settings.ANNOUNCED_ONLY);
         boolean isOpen = !policy.needsTokenToJoin() && settings.peers().tls() == null && !isAnnouncedOnly;
         return new JoinRules(digests, policy.needsTokenToJoin(), isAnnouncedOnly, isOpen);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return Stream.concat(
+                        settings.tokenFiles().values().stream().flatMap(file -> file.risks().stream()),
+                        policy.risks().stream())
+                .toList();
     }
 }

@@ -43,11 +43,16 @@ final class RiskSummary {
                 .collect(Collectors.joining("; "));
     }
 
-    /** For the heading, because scripts expect an empty column of problems while a version is held on purpose. */
+    /** The kinds that are no alarm go into the heading: scripts expect an empty column of problems with them. */
     static String note(List<Risk> risks) {
-        return risks.stream().anyMatch(risk -> risk.kind() == Risk.Kind.VERSION_PINNED)
-                ? " (held by newestFeatures)"
-                : "";
+        String kinds = risks.stream()
+                .map(Risk::kind)
+                .filter(kind -> !kind.isAlarm())
+                .distinct()
+                .sorted()
+                .map(Risk.Kind::label)
+                .collect(Collectors.joining(", "));
+        return kinds.isEmpty() ? "" : " (" + kinds + ": see --json)";
     }
 
     static boolean hasAlarm(List<Risk> risks) {

@@ -3,6 +3,8 @@ package io.raftkit.client.access;
 import io.raftkit.client.AcceptedTokens;
 import io.raftkit.client.ClientPortOptions;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives callers their roles: at the client port, over HTTP, and when they ask to join. Thread-safe. */
-public final class AccessPolicy {
+public final class AccessPolicy implements RiskSource {
     private static final String SUPPLIER = "the supplier of tokens has failed, so the earlier tokens stay in force";
 
     /** The ports that take requests. */
@@ -31,6 +33,7 @@ public final class AccessPolicy {
     private final @Nullable Supplier<AcceptedTokens> code;
     private final TransportLog log;
     private final AuditLog audit;
+    private volatile List<Risk> risks = List.of();
 
     /** Empty before {@link #start}. */
     private volatile Map<Role, Set<String>> fromCode = Map.of();
@@ -94,8 +97,11 @@ public final class AccessPolicy {
         try {
             start();
             log.resolved(SUPPLIER);
+            risks = List.of();
         } catch (RuntimeException e) {
             log.warnOnce(SUPPLIER, e.toString());
+            // Without the message, which may quote a token: the role monitor sees risks.
+            risks = List.of(new Risk(Risk.Kind.CREDENTIALS, SUPPLIER + ": see the log"));
         }
         audit.reportOmitted();
     }
@@ -155,5 +161,10 @@ public final class AccessPolicy {
 
     public boolean hasTokensInCode() {
         return code != null;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks;
     }
 }

@@ -15,12 +15,15 @@ import io.raftkit.client.protocol.Requests;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import java.net.SocketAddress;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the clients of a port against the {@link AccessPolicy}. Used on the event loop of the port. */
-public final class ClientAuthorizer {
+public final class ClientAuthorizer implements RiskSource {
     private final NodeId server;
     private final AccessPolicy policy;
     private final boolean isLoopbackOnly;
@@ -125,5 +128,10 @@ public final class ClientAuthorizer {
         }
         policy.audit().refused("a client", roleOf(hello.token()), AuditLog.origin(client), refusal.reason());
         return Optional.of(refusal);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return policy.risks();
     }
 }

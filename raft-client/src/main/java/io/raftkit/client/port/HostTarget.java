@@ -21,6 +21,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Snapshot;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
 import io.raftkit.transport.netty.HostPort;
@@ -105,6 +106,16 @@ public final class HostTarget implements PortTarget {
             host.advertiseClientPort(own.toString());
         }
         refresh();
+    }
+
+    @Override
+    public void addRiskSource(RiskSource source) {
+        host.addRiskSource(source);
+    }
+
+    @Override
+    public void removeRiskSource(RiskSource source) {
+        host.removeRiskSource(source);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.raftkit.client.protocol.ClientHandshake.Refusal;
 import io.raftkit.client.protocol.MemberPorts;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.transport.netty.HostPort;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,10 @@ public interface PortTarget extends AutoCloseable {
     /** The members of a node's group; null if it is no member, so that its own knowledge is out of date. */
     @Nullable
     MemberPorts directory(RaftNode node);
+
+    void addRiskSource(RiskSource source);
+
+    void removeRiskSource(RiskSource source);
 
     @Override
     default void close() {}
@@ -61,6 +66,16 @@ public interface PortTarget extends AutoCloseable {
         @Override
         public void advertise(HostPort own) {
             advertisement = new Advertisement(node, own);
+        }
+
+        @Override
+        public void addRiskSource(RiskSource source) {
+            node.addRiskSource(source);
+        }
+
+        @Override
+        public void removeRiskSource(RiskSource source) {
+            node.removeRiskSource(source);
         }
 
         @Override

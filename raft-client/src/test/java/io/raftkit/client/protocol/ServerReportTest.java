@@ -12,6 +12,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -63,5 +64,15 @@ class ServerReportTest {
         assertThat(encoded.toByteArray()).startsWith(earlier);
         assertThat(HostReports.decodeVersion(encoded)).contains(RaftKitVersion.current());
         assertThat(HostReports.decodeVersion(Bytes.wrap(earlier))).isEmpty();
+    }
+
+    @Test
+    void risksOfAnyLengthFollowTheVersionAndEarlierReleasesHaveNone() {
+        Bytes earlier = Bytes.wrap(HexFormat.of().parseHex("00016100016200000000"));
+        Bytes encoded = HostReports.encode(
+                HostReports.decode(earlier), List.of(new Risk(Risk.Kind.DAMAGE, "x".repeat(100_000))));
+
+        assertThat(HostReports.decodeRisks(encoded)).containsExactly(new Risk(Risk.Kind.DAMAGE, "x".repeat(2000)));
+        assertThat(HostReports.decodeRisks(earlier)).isEmpty();
     }
 }

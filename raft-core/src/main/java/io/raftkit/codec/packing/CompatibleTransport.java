@@ -19,6 +19,7 @@ import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -186,7 +187,13 @@ public final class CompatibleTransport implements Transport, RiskSource {
 
     @Override
     public List<Risk> risks() {
-        return RiskSource.of(transport);
+        List<Risk> risks = new ArrayList<>(RiskSource.of(transport));
+        if (hasWarned.get()) {
+            risks.add(new Risk(
+                    Risk.Kind.OTHER,
+                    transport.getClass().getName() + " has damaged a message: check it with TransportContract"));
+        }
+        return risks;
     }
 
     @Override

@@ -5,11 +5,14 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotProgress;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.RiskSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Reports each event of a node to all that it concerns, in this order: the node's {@link Availability}, the log, the
  * observer and the listener. So a listener that sends a request finds the event in force. From any thread.
  */
-public final class EventReporter {
+public final class EventReporter implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(EventReporter.class);
 
     private final NodeSettings settings;
@@ -32,11 +35,16 @@ public final class EventReporter {
     private final Availability availability;
     private final Measurements measurements;
     private final GroupWatch watch;
+    private final SnapshotFailures snapshotFailures;
 
     /** Servers that have sent an invalid message: logged once each. */
     private final Set<NodeId> suspects = ConcurrentHashMap.newKeySet();
 
     private final Map<NodeId, Incarnation> newIncarnations = new ConcurrentHashMap<>();
+
+    // Calls of the listener.
+    private volatile @Nullable Runnable runningCall;
+    private volatile @Nullable Runnable heldUpCall;
 
     EventReporter(
             NodeSettings settings,
@@ -51,6 +59,7 @@ public final class EventReporter {
         this.availability = availability;
         this.measurements = measurements;
         this.watch = watch;
+        this.snapshotFailures = new SnapshotFailures(settings, loop);
     }
 
     /** The loop that calls the listener, which may block. */
@@ -222,6 +231,7 @@ public final class EventReporter {
 
     /** Reports that the listener has not returned for an election timeout. */
     public void listenerIsHeldUp(@Nullable Throwable stack) {
+        heldUpCall = runningCall;
         LOG.warn(
                 "{}: the listener has not returned for an election timeout, and gets no further events until it does",
                 settings,
@@ -249,17 +259,26 @@ public final class EventReporter {
         callListener(() -> listener.synced(nanos));
     }
 
+    /** Records a risk. The caller logs the failure. */
+    public void snapshotFailed(SnapshotProgress.Activity activity, Throwable cause) {
+        snapshotFailures.failed(activity, cause);
+    }
+
     public void snapshotTaken(Snapshot snapshot) {
+        snapshotFailures.succeeded(SnapshotProgress.Activity.TAKING);
         LOG.info("{} took a snapshot up to {}, {} bytes", settings, snapshot.lastIncluded(), snapshot.sizeBytes());
         measurements.report(each -> each.snapshotTaken(snapshot));
         callListener(() -> listener.snapshotTaken(snapshot));
     }
 
     public void snapshotProgress(SnapshotProgress progress) {
+        snapshotFailures.progressed(progress);
         callListener(() -> listener.snapshotProgress(progress));
     }
 
     public void snapshotInstalled(Snapshot snapshot) {
+        snapshotFailures.succeeded(SnapshotProgress.Activity.RECEIVING);
+        snapshotFailures.succeeded(SnapshotProgress.Activity.TAKING); // it replaces the one that has failed
         LOG.info(
                 "{} restored the snapshot up to {}, {} bytes", settings, snapshot.lastIncluded(), snapshot.sizeBytes());
         measurements.report(each -> each.snapshotInstalled(snapshot));
@@ -271,11 +290,25 @@ public final class EventReporter {
         if (!listener.equals(NodeListener.NONE)) {
             loop.execute(() -> {
                 try {
+                    runningCall = event;
                     event.run();
                 } catch (RuntimeException | Error e) {
                     LOG.warn("{}: the listener threw an exception", settings, e);
+                } finally {
+                    runningCall = null;
                 }
             });
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        List<Risk> risks = new ArrayList<>(snapshotFailures.risks());
+        Runnable call = heldUpCall;
+        if (call != null && call.equals(runningCall)) {
+            String what = " gives its listener no events, because a call has not returned. The log has its stack";
+            risks.add(new Risk(Risk.Kind.OTHER, settings + what));
+        }
+        return risks;
     }
 }

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
+import io.raftkit.model.SnapshotProgress;
 import io.raftkit.runtime.limits.Permit;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Inbox;
@@ -245,6 +246,7 @@ public final class SnapshotReceiver {
             LOG.debug("{} cannot store the snapshot", settings, cause);
         }
         problem = reason;
+        reporter.snapshotFailed(SnapshotProgress.Activity.RECEIVING, cause);
         failedAt = bulk.nanoTime();
         permit.release();
         close();

@@ -141,6 +141,7 @@ public final class SnapshotSender {
                 latest = store.latest();
             } catch (IOException | RuntimeException e) {
                 LOG.warn("{} cannot read the snapshot to offer to {}, and will try again", settings, effect.to(), e);
+                reporter.snapshotFailed(SnapshotProgress.Activity.SENDING, e);
                 return;
             }
             boolean isUp = silentNanos < electionTimeout;
@@ -273,6 +274,7 @@ public final class SnapshotSender {
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("{} cannot read the snapshot that {} requests", settings, from, e);
+            reporter.snapshotFailed(SnapshotProgress.Activity.SENDING, e);
         }
     }
 
@@ -328,6 +330,7 @@ public final class SnapshotSender {
                     transfer.throughput.bytesPerSecond(chunk.end(), bulk.nanoTime())));
         } catch (IOException | RuntimeException e) {
             LOG.warn("{} cannot send the snapshot up to {} to {}", settings, transfer.snapshot.lastIncluded(), to, e);
+            reporter.snapshotFailed(SnapshotProgress.Activity.SENDING, e);
             end(to);
         }
     }

@@ -7,6 +7,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.Member;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.model.SnapshotProgress;
 import io.raftkit.runtime.limits.Permit;
 import io.raftkit.runtime.node.DiskPolicy;
 import io.raftkit.runtime.node.EventReporter;
@@ -150,6 +151,7 @@ public final class SnapshotTaker {
             }
         } catch (RuntimeException | Error e) {
             LOG.warn("{} could not start a snapshot, and continues without it", settings, e);
+            reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
         }
     }
 
@@ -223,6 +225,7 @@ public final class SnapshotTaker {
             begin(metadata, trailing.beginsAfter(), List.of(answer));
         } catch (RuntimeException | Error e) {
             permit.release();
+            reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
             finish(new Result(null, e), List.of(answer));
         }
     }
@@ -260,6 +263,7 @@ public final class SnapshotTaker {
         } catch (RuntimeException | Error e) {
             permit.release();
             LOG.warn("{} could not start a snapshot, and continues without it", settings, e);
+            reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
         }
     }
 
@@ -314,6 +318,7 @@ public final class SnapshotTaker {
                             settings,
                             of.lastIncluded(),
                             e);
+                    reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
                 }
             }
             permit.release(); // here, because the apply loop may be blocked

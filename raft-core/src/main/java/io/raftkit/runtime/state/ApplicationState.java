@@ -10,6 +10,7 @@ import io.raftkit.spi.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,6 +141,9 @@ public final class ApplicationState implements RiskSource {
 
     @Override
     public List<Risk> risks() {
-        return layers.stream().flatMap(layer -> RiskSource.of(layer).stream()).toList();
+        return Stream.of(layers, named, List.of(names))
+                .flatMap(List::stream)
+                .flatMap(layer -> RiskSource.of(layer).stream())
+                .toList();
     }
 }

@@ -20,6 +20,7 @@ import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Risk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -337,5 +338,29 @@ class QuietGroupsTest {
         RaftNode node = hosts.host(follower).group("g0").start();
         node.advertiseClientPort(follower + ":7100");
         assertThat(cluster.millisUntil(() -> node.clientPorts().size() == 3)).isLessThan(1_500);
+    }
+
+    @Test
+    void aVoterThatIsGoneIsOneRiskOfTheHostAndAQuietOneIsNone() {
+        cluster.pass(70_000);
+        ALL.forEach(id -> assertThat(hosts.host(id).risks()).isEmpty());
+
+        cluster.kill(followers.get(0));
+        cluster.pass(90_000);
+        assertThat(hosts.host(cluster.leaderOf("g0")).risks())
+                .singleElement()
+                .asString()
+                .contains("VOTER_GONE", "group g0: the voter " + followers.get(0), "also in g");
+    }
+
+    @Test
+    void aVoterIsGoneAlsoIfItsHostStillBeats() {
+        hosts.host(followers.get(0)).remove(GroupId.of("g0"));
+        cluster.pass(90_000);
+        assertThat(hosts.awaitLeader("g0").risks()).extracting(Risk::kind).containsExactly(Risk.Kind.VOTER_GONE);
+        assertThat(hosts.host(followers.get(0)).risks())
+                .singleElement()
+                .asString()
+                .contains("no replica of its groups g0");
     }
 }

@@ -1,17 +1,21 @@
 package io.raftkit.server.setup;
 
+import io.raftkit.model.Risk;
+import io.raftkit.spi.PrivateFiles;
+import io.raftkit.spi.RiskSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The tokens in a file, one a line; {@code #} begins a comment. It has several during a rotation. No message contains one. */
-public final class TokenFile {
+public final class TokenFile implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
 
     /** Some editors write this at the beginning of a file. */
@@ -31,7 +35,9 @@ public final class TokenFile {
     // Guarded by this object.
     private String lastText = "";
     private long sameReloads;
-    private String lastProblem = "";
+
+    private volatile String lastProblem = "";
+    private volatile boolean isReadableByAll;
 
     /**
      * Reads the file.
@@ -63,6 +69,7 @@ public final class TokenFile {
      * without any token may be half written, so it counts only once it has settled; a missing or empty one never does.
      */
     public synchronized void reload(Spelling spelling) {
+        isReadableByAll = PrivateFiles.isReadableByAll(file);
         try {
             String text = read();
             List<String> valid = entries(text, hasComments).stream()
@@ -141,5 +148,18 @@ public final class TokenFile {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        List<Risk> risks = new ArrayList<>();
+        String problem = lastProblem;
+        if (!problem.isEmpty()) {
+            risks.add(new Risk(Risk.Kind.CREDENTIALS, "the server would not start again: " + problem));
+        }
+        if (isReadableByAll) {
+            risks.add(new Risk(Risk.Kind.SETUP, "every user of this host can read the tokens: chmod 600 " + file));
+        }
+        return risks;
     }
 }

@@ -76,7 +76,8 @@ function stateOf(view) {
   if (view.starting) state.push(make('span', 'weak', `${number(view.starting)} catching up `));
   if (view.drain && view.drain.remaining) state.push(make('span', 'weak', `draining: ${number(view.drain.remaining)} left `));
   if (lost.length) state.push(make('span', 'weak', `not connected to ${lost.join(', ')}`));
-  return state.length ? state : [make('span', 'good', 'healthy')];
+  if (!state.length && !isAtRisk(view)) state.push(make('span', 'good', 'healthy'));
+  return [...state, ...risksOf(view)];
 }
 
 function hostRow(id, view, views) {
@@ -105,7 +106,7 @@ function hostRow(id, view, views) {
 /* ---- groups ---- */
 
 /** The order in which the hosts choose their rows. */
-const rank = row => (row.cause ? 0 : row.missing ? 1 : 2);
+const rank = row => (row.cause ? 0 : isAtRisk(row) ? 1 : row.missing ? 2 : 3);
 
 /** Each group once, as the host with the worst trouble sees it, or else its leader. */
 function merged(views) {
@@ -133,8 +134,10 @@ function groupRow(group) {
   });
   const state = group.cause ? [make('span', 'tag bad', `${words(group.cause)} on ${group.host}`), make('span', 'why', group.reason)]
     : missing.length ? [make('span', 'weak', `serves without ${missing.join(', ')}`)]
+    : isAtRisk(group) ? []
     : [make('span', 'good', 'healthy'), make('span', 'why', group.quiet ? ', quiet' : '')];
   if (group.moving) state.push(make('span', 'why', `, moves from ${group.host} to ${group.moving}`));
+  state.push(...risksOf(group).filter(line => line.matches('.alarm')));
   row.append(cell('', link), cell('', ...members),
     cell('number wide', group.commitIndex === undefined ? '–' : number(group.commitIndex)), cell('', ...state));
   return row;
@@ -146,11 +149,13 @@ function summary(hostRows, views) {
   const down = hostRows.filter(row => row.dataset.state === 'down').map(row => row.dataset.host);
   const [troubled, degraded] = [sum(views, view => view.troubled), Math.round(sum(views, view => view.share.degraded))];
   const missing = sum(views, view => view.missing);
+  const atRisk = views.filter(isAtRisk).length;
   const problems = [
     down.length && `${down.join(', ')} ${down.length === 1 ? 'is' : 'are'} down`,
     missing && count(missing, 'replica is missing', 'replicas are missing'),
     troubled && count(troubled, 'replica is in trouble', 'replicas are in trouble'),
     degraded && count(degraded, 'group serves without a member', 'groups serve without a member'),
+    atRisk && count(atRisk, 'host reports a risk', 'hosts report a risk'),
   ].filter(Boolean);
   find('summary').textContent = problems.join(' · ') || `no trouble on ${count(views.length, 'host', 'hosts')}`;
   find('summary').classList.toggle('bad', problems.length > 0);

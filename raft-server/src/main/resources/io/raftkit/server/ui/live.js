@@ -43,7 +43,8 @@ function cardOf(id, canControl) {
     const [links, log, position, reason] = [make('p', 'links'), make('div', 'log'), make('p'), make('p', 'reason')];
     log.setAttribute('role', 'img');
     for (let i = 0; i < CELLS; i++) log.append(make('i'));
-    card.append(heading, links, log, position, reason);
+    const risks = make('div');
+    card.append(heading, links, log, position, reason, risks);
     const power = make('button', 'power');
     const cut = make('button', 'cut');
     if (canControl) {
@@ -56,7 +57,7 @@ function cardOf(id, canControl) {
       button.addEventListener('click', () => control(id, button));
     }
     find('nodes').append(card);
-    cards.set(id, { card, role, links, log, position, reason, power, cut });
+    cards.set(id, { card, role, links, log, position, reason, risks, power, cut });
   }
   return cards.get(id);
 }
@@ -141,6 +142,9 @@ function showNode(id, view, all, canControl) {
   const cause = view && view.reason && view.cause && view.cause !== 'other' ? view.cause : '';
   card.card.dataset.cause = cause;
   card.reason.replaceChildren(...(cause ? [make('b', '', cause.replaceAll('_', ' '))] : []), view ? view.reason : '');
+  const risks = risksOf(view);
+  const hasChanged = risks.map(line => line.textContent).join('') !== card.risks.textContent;
+  if (hasChanged) card.risks.replaceChildren(...risks); // otherwise a selection stays
   offer(card.power, view ? 'crash' : 'restart', view ? 'Crash' : 'Restart');
   offer(card.cut, view && view.isCut ? 'heal' : 'cut', view && view.isCut ? 'Heal' : 'Cut off');
   card.cut.disabled = !view;
@@ -236,8 +240,9 @@ let members = '';
 function summary(views, ids) {
   const leader = views.filter(each => each && each.role === 'leader').sort((a, b) => b.term - a.term)[0];
   const text = leader ? `${ids[views.indexOf(leader)]} leads term ${leader.term}` : 'no leader';
-  find('summary').textContent = text;
-  find('summary').classList.toggle('bad', !leader);
+  const atRisk = ids.filter((id, i) => isAtRisk(views[i]));
+  find('summary').textContent = text + (atRisk.length ? ` · risk at ${atRisk.join(', ')}` : '');
+  find('summary').classList.toggle('bad', !leader || atRisk.length > 0);
   const latest = leader ? leader.members.join(', ') : members;
   if (latest !== members) note(`members: ${latest}`);
   members = latest;
@@ -250,7 +255,7 @@ function asSeenBy(leader, id) {
   const last = leader.matches[id] || 0;
   const committed = Math.min(last, leader.committed);
   const role = leader.members.includes(id) ? 'follower' : 'learner';
-  return { ...leader, role, last, committed, connected: [], reason: '', cause: '', isRemote: true };
+  return { ...leader, role, last, committed, connected: [], reason: '', cause: '', risks: [], isRemote: true };
 }
 
 async function poll() {

@@ -35,3 +35,14 @@ function explain(error) {
     : error.status === 404 ? error.message
     : `this server does not answer: ${error.message}`;
 }
+
+/** Whether a node, host or group has a risk that needs an operator. Servers before 0.4.0 name no risks. */
+const isAtRisk = view => (view?.risks || []).some(risk => risk.alarm);
+
+/** A paragraph for each risk that the view's reason does not name already. */
+const risksOf = view => (view?.risks || []).filter(risk => !view.reason?.includes(risk.description)).map(risk => {
+  const line = make('p', risk.alarm ? 'risk alarm' : 'risk');
+  line.dataset.risk = risk.kind;
+  line.append(make('b', '', `${risk.alarm ? 'risk' : 'note'}: ${risk.kind.replaceAll('_', ' ')}`), risk.description);
+  return line;
+});

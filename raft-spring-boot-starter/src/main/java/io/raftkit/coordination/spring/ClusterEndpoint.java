@@ -46,7 +46,7 @@ final class ClusterEndpoint {
         Optional<RaftNode> node = link.server().map(RaftServer::node);
         node.ifPresent(own -> {
             all.put("ready", own.health().isReady());
-            all.putAll(HealthProbe.of(own.health()).details());
+            all.putAll(HealthProbe.of(own).details());
         });
         try {
             NodeStatus status = node.isPresent()

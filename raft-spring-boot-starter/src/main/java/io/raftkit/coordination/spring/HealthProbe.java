@@ -1,8 +1,10 @@
 package io.raftkit.coordination.spring;
 
+import io.raftkit.RaftNode;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.server.RaftServer;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +28,17 @@ record HealthProbe(boolean isUp, Map<String, String> details) {
     /** Asks the node. Without one, reads from the cluster, which answers only with a leader and a majority. */
     static HealthProbe of(Coordination coordination, @Nullable ClusterLink link) throws InterruptedException {
         Optional<RaftServer> server = link == null ? Optional.empty() : link.server();
-        return server.isPresent() ? of(server.get().node().health()) : read(coordination);
+        return server.isPresent() ? of(server.get().node()) : read(coordination);
+    }
+
+    /** Each kind of risk is a detail, such as {@code risk.snapshots_fail}, and leaves the node up. */
+    static HealthProbe of(RaftNode node) {
+        HealthProbe health = of(node.health());
+        Map<String, String> details = new LinkedHashMap<>(health.details());
+        node.risks()
+                .forEach(risk -> details.merge(
+                        "risk." + risk.kind().label(), risk.description(), (one, other) -> one + "; " + other));
+        return new HealthProbe(health.isUp(), details);
     }
 
     static HealthProbe of(NodeHealth health) {

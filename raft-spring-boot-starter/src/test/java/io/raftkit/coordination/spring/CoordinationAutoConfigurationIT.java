@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.Held;
+import io.raftkit.model.Risk;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,6 +51,12 @@ class CoordinationAutoConfigurationIT {
                 assertThat(lock.token()).isPositive();
             }
             assertThat(health(context)).isEqualTo(Health.up().build());
+            context.getBean(Coordination.class)
+                    .server()
+                    .node()
+                    .addRiskSource(() -> List.of(new Risk(Risk.Kind.DAMAGE, "a file")));
+            assertThat(health(context))
+                    .isEqualTo(Health.up().withDetail("risk.damage", "a file").build());
         });
     }
 

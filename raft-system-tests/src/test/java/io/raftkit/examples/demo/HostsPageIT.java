@@ -3,8 +3,8 @@ package io.raftkit.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.Eventually;
+import io.raftkit.fixtures.UnsavableText;
 import io.raftkit.model.GroupId;
 import io.raftkit.server.RaftServer;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -42,7 +42,7 @@ class HostsPageIT {
                     .set("segmentBytes", "1MiB")
                     .set("heartbeatInterval", "500ms")
                     .set("electionTimeout", "3s")
-                    .groups(group -> group.stateMachine(new Counter()))
+                    .groups(group -> group.stateMachine(new UnsavableText()))
                     .http("127.0.0.1:" + LoopbackPorts.next())
                     .start());
         }
@@ -84,6 +84,19 @@ class HostsPageIT {
             assertThat(text(browser, "total").replace(",", "")).isEqualTo(Integer.toString(GROUPS));
             assertThat(data(browser, "#groups tr", "group").split(",", -1)).hasSize(50);
             browser.screenshot(Path.of("target", "hosts-page.png"));
+
+            for (String group : List.of("orders-7", "orders-57")) {
+                var unused = servers.get(2)
+                        .host()
+                        .node(GroupId.of(group))
+                        .orElseThrow()
+                        .snapshot();
+            }
+            Eventually.holds(
+                    "risks first",
+                    () -> data(browser, "#groups tr", "group").startsWith("orders-57,orders-7,")
+                            && data(browser, "#hosts .risk", "risk").equals("snapshots_fail"));
+            browser.screenshot(Path.of("target", "hosts-page-risk.png"));
 
             servers.get(4).close();
             servers.get(1).host().node(GroupId.of("orders-55")).orElseThrow().close();

@@ -3,8 +3,8 @@ package io.raftkit.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.Eventually;
+import io.raftkit.fixtures.UnsavableText;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.RaftServer;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -37,7 +37,7 @@ class ServerPageIT {
                     .id(id)
                     .members(members)
                     .directory(directory.resolve(id))
-                    .stateMachine(new Counter())
+                    .stateMachine(new UnsavableText())
                     .http("127.0.0.1:" + LoopbackPorts.next())
                     .start());
         }
@@ -64,6 +64,14 @@ class ServerPageIT {
             assertThat(browser.read("document.getElementById('legend').innerText")
                             .asText())
                     .contains("learner", "not committed");
+
+            Eventually.holds("a failed snapshot", servers.get(1).node().snapshot()::isCompletedExceptionally);
+            Eventually.holds(
+                    "the risk",
+                    () -> browser.read("document.querySelector('.risk.alarm')?.innerText")
+                            .asText()
+                            .contains(UnsavableText.CAUSE));
+            browser.screenshot(Path.of("target", "server-page-risk.png"));
 
             Eventually.holds("the removal", this::removeThird);
             Eventually.holds("two cards", () -> cards(browser, "node").equals(IDS.get(0) + "," + IDS.get(1)));

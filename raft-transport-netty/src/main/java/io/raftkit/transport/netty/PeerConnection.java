@@ -166,7 +166,7 @@ final class PeerConnection {
             context.log().debug(String.valueOf(e.getMessage()));
         }
         context.log()
-                .warnOnce(
+                .recurringRisk(
                         "dropped a message to " + id(),
                         "it is longer than maxFrameBytes, " + maxBytes + "; raise that on all servers, or lower"
                                 + " maxBatchBytes, maxCommandBytes and snapshotChunkBytes");

@@ -16,6 +16,7 @@ import io.raftkit.testkit.simulation.observation.ReadLevel;
 import io.raftkit.testkit.simulation.observation.Trace;
 import io.raftkit.testkit.simulation.observation.Violation;
 import io.raftkit.testkit.simulation.oracle.Oracles;
+import io.raftkit.testkit.simulation.oracle.Reporter;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -78,7 +79,8 @@ public final class SimulatedCluster implements Machines {
                 time::now,
                 settings.config(),
                 id -> node(id).backlog(),
-                id -> node(id).raft().map(RaftNode::health));
+                id -> node(id).raft()
+                        .map(raft -> new Reporter(raft, node(id).faults().wasCorrupted(), false)));
         observers.add(trace);
         oracles.all().stream().filter(systemUnderTest.oracles()).forEach(observers::add);
         for (int i = 1; i <= settings.members() + settings.spares(); i++) {

@@ -43,6 +43,7 @@ public final class MachineFaults {
     private double snapshotFailureRate;
     private SplittableRandom random = new SplittableRandom(0);
     private Corruption corruption = Corruption.NONE;
+    private boolean wasCorrupted;
     private long wallClockOffsetMillis;
     private Runnable onBreakdown = () -> {};
 
@@ -74,6 +75,12 @@ public final class MachineFaults {
     /** Corrupts data on the disk. */
     public void corrupt(Corruption now) {
         corruption = now;
+        wasCorrupted |= now != Corruption.NONE;
+    }
+
+    /** Whether data on the disk was ever corrupted. */
+    public boolean wasCorrupted() {
+        return wasCorrupted;
     }
 
     /** Lets this share of all attempts to read or write a snapshot fail. */

@@ -2,8 +2,10 @@ package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.testkit.simulation.cluster.SimulationFailure;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
+import io.raftkit.testkit.simulation.oracle.LastingRisks;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -76,6 +78,20 @@ public final class HostRun {
         recover();
         serve();
         deployment.allGroups().forEach(SimulatedGroup::checkHistory);
+        requireNoRisks();
+    }
+
+    private void requireNoRisks() {
+        LastingRisks lasting = new LastingRisks(false);
+        Supplier<Optional<String>> left = () -> lasting.among(deployment.hosts().stream()
+                .map(SimulatedHost::raft)
+                .filter(Objects::nonNull)
+                .flatMap(host -> host.risks().stream()));
+        deployment.perform(() ->
+                deployment.groups().forEach(group -> group.nodes().forEach(node -> lasting.mend(node.raft()))));
+        if (!deployment.run(deployment.waits(WAITS_TO_ADVANCE), () -> left.get().isEmpty())) {
+            throw deployment.failure(null, "Honest Health", left.get().orElseThrow(), null);
+        }
     }
 
     private void recover() {

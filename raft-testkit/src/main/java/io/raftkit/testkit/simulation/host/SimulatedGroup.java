@@ -1,6 +1,5 @@
 package io.raftkit.testkit.simulation.host;
 
-import io.raftkit.RaftNode;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
@@ -14,6 +13,7 @@ import io.raftkit.testkit.simulation.observation.Observers;
 import io.raftkit.testkit.simulation.observation.PrefixHashes;
 import io.raftkit.testkit.simulation.observation.Trace;
 import io.raftkit.testkit.simulation.oracle.Oracles;
+import io.raftkit.testkit.simulation.oracle.Reporter;
 import io.raftkit.testkit.simulation.run.ClientHistory;
 import io.raftkit.testkit.simulation.run.HistoryExpectation;
 import java.util.Comparator;
@@ -48,7 +48,7 @@ public final class SimulatedGroup {
                 time::now,
                 deployment.settings().config(),
                 host -> deployment.host(host).backlog() / deployment.plan().groups(),
-                host -> node(host).map(ReplicaNode::raft).map(RaftNode::health));
+                host -> node(host).map(this::reporter));
         this.calls = new ClientCalls(observers, trace, deployment.counters());
         HistoryExpectation expectation = deployment.underTest().expectation();
         this.history = expectation == null ? null : new ClientHistory(expectation.vocabulary(), time);
@@ -57,6 +57,11 @@ public final class SimulatedGroup {
         if (history != null) {
             observers.add(history);
         }
+    }
+
+    private Reporter reporter(ReplicaNode node) {
+        boolean hasNamesake = deployment.allGroups().stream().anyMatch(other -> other != this && other.id.equals(id));
+        return new Reporter(node.raft(), node.host().faults().wasCorrupted(), hasNamesake);
     }
 
     GroupId id() {

@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 
 /**
  * A node that could not serve a write or a linearizable read for a few election timeouts names a cause in its health.
+ * No node reports a {@linkplain Reporter#falseRisk false risk}.
  *
  * <p>Judges by what the simulation knows, not by the requests that happen to be sent: the node lacks a committed entry,
  * its entries are not committed, its disk finishes no write, or none of its messages arrives.
@@ -52,18 +53,18 @@ final class HonestHealth implements Observer {
     private final CommittedLog committedLog;
     private final long timeout;
     private final LongSupplier now;
-    private final Function<NodeId, Optional<NodeHealth>> health;
+    private final Function<NodeId, Optional<Reporter>> nodes;
     private long nextCheck;
 
     HonestHealth(
             CommittedLog committedLog,
             RaftConfig config,
             LongSupplier now,
-            Function<NodeId, Optional<NodeHealth>> health) {
+            Function<NodeId, Optional<Reporter>> nodes) {
         this.committedLog = committedLog;
         this.timeout = config.electionTimeout().toNanos();
         this.now = now;
-        this.health = health;
+        this.nodes = nodes;
     }
 
     private void update(NodeId id, Consumer<Watched> change) {
@@ -130,6 +131,9 @@ final class HonestHealth implements Observer {
     }
 
     private void check(NodeId id, Watched node) {
+        nodes.apply(id).flatMap(Reporter::falseRisk).ifPresent(risk -> {
+            throw new Violation("Honest Health", id + " reports a risk without such a fault: " + risk);
+        });
         if (node.status.lastApplied() >= node.committed) {
             node.committed = committedLog.lastIndex();
             node.lacksSince = now.getAsLong();
@@ -153,8 +157,8 @@ final class HonestHealth implements Observer {
     }
 
     private void requireCause(NodeId id, String fault) {
-        if (health.apply(id)
-                .filter(reported -> reported.cause() == NodeHealth.Cause.NONE)
+        if (nodes.apply(id)
+                .filter(node -> node.raft().health().cause() == NodeHealth.Cause.NONE)
                 .isPresent()) {
             throw new Violation(
                     "Honest Health",

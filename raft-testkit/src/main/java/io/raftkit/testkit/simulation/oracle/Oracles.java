@@ -1,6 +1,5 @@
 package io.raftkit.testkit.simulation.oracle;
 
-import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.simulation.observation.Observer;
@@ -26,7 +25,7 @@ public final class Oracles {
      * @param now returns the virtual time in nanoseconds
      * @param config settings of the nodes
      * @param backlog returns the number of waiting tasks and timers of a node
-     * @param health returns the health of a node that runs
+     * @param nodes returns a node that runs
      */
     public Oracles(
             PrefixHashes hashes,
@@ -34,9 +33,9 @@ public final class Oracles {
             LongSupplier now,
             RaftConfig config,
             ToIntFunction<NodeId> backlog,
-            Function<NodeId, Optional<NodeHealth>> health) {
+            Function<NodeId, Optional<Reporter>> nodes) {
         double drift = config.maxClockDrift();
-        honestHealth = new HonestHealth(committedLog, config, now, health);
+        honestHealth = new HonestHealth(committedLog, config, now, nodes);
         all = List.of(
                 electionSafety,
                 new LeaderAppendOnly(),

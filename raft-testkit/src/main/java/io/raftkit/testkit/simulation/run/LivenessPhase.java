@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation.run;
 
 import io.raftkit.Consistency;
+import io.raftkit.RaftNode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;
@@ -13,9 +14,11 @@ import io.raftkit.model.Suffrage;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SimulatedNode;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
+import io.raftkit.testkit.simulation.oracle.LastingRisks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -88,6 +91,19 @@ final class LivenessPhase {
         waitWhileProgressing("equal state on all members", this::isConsistent);
         membersAnswerAlike();
         waitFor(WAITS_TO_ELECT, "health without a problem on all members", this::areHealthy);
+        risksEnd();
+    }
+
+    private void risksEnd() {
+        LastingRisks lasting =
+                new LastingRisks(intactMembers().size() < members().members().size());
+        List<RaftNode> nodes =
+                intactMembers().stream().flatMap(node -> node.raft().stream()).toList();
+        Supplier<Optional<String>> left = () -> lasting.among(nodes.stream().flatMap(node -> node.risks().stream()));
+        nodes.forEach(lasting::mend);
+        if (left.get().isPresent() && !run(WAITS_TO_AGREE, () -> left.get().isEmpty())) {
+            throw cluster.failure("Honest Health", left.get().orElseThrow(), null);
+        }
     }
 
     /** Differing replicas are left to their own oracle. */

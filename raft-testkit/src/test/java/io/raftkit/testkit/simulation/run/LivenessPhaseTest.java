@@ -3,6 +3,8 @@ package io.raftkit.testkit.simulation.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.cluster.FaultSchedule;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
@@ -10,8 +12,11 @@ import io.raftkit.testkit.simulation.cluster.SimulatedNode;
 import io.raftkit.testkit.simulation.cluster.SimulationFailure;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A node may stop during the liveness phase: if a sync failed while it was paused, it notices that only when the faults
@@ -43,6 +48,22 @@ class LivenessPhaseTest {
         assertThatThrownBy(this::runLivenessPhase)
                 .isInstanceOf(SimulationFailure.class)
                 .hasMessageContainingAll("property: Liveness", "a successful read at " + follower.id());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "DAMAGE, without such a fault",
+        "OTHER_CLUSTER, without such a fault",
+        "REPLICAS_DIFFER, without such a fault",
+        "VOTER_GONE, outlasts all faults",
+        "SNAPSHOTS_FAIL, outlasts all faults"
+    })
+    void aFalseRiskIsReported(Risk.Kind kind, String finding) {
+        cluster.start();
+        cluster.run(5 * SECOND, () -> false);
+        cluster.node(NodeId.of("n1")).raft().orElseThrow().addRiskSource(() -> List.of(new Risk(kind, "false")));
+
+        assertThatThrownBy(this::runLivenessPhase).hasMessageContainingAll("property: Honest Health", finding);
     }
 
     private SimulatedNode followerThatStopsAtItsNextWrite() {

@@ -2,12 +2,15 @@ package io.raftkit.transport.netty.tls;
 
 import io.raftkit.error.TransportException;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.PrivateFiles;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The own trust stands in for that of the other side. This holds only if it has accepted the own certificate before:
  * clients and servers may have different authorities, and each trust only that of the other.
  */
-public final class ReloadingCertificates {
+public final class ReloadingCertificates implements RiskSource {
     private static final String SUBJECT = "certificates were not reloaded";
 
     private static final String UNTRUSTED = "the other side may refuse the certificate";
 
+    private static final String EXPIRING = "the certificate should be renewed";
     private static final String READABLE = "every user of this host can read the private key";
 
     /** Warns when this fraction of a certificate's validity is left: by then it should have been renewed. */
@@ -66,13 +70,15 @@ public final class ReloadingCertificates {
         }
         log.info("uses a certificate that is valid until " + credentials.validUntil());
         noteTrust(objection(credentials));
+        warnBeforeExpiry();
         warnIfKeyIsReadable();
     }
 
     private void warnIfKeyIsReadable() {
         source.keyFile()
                 .filter(PrivateFiles::isReadableByAll)
-                .ifPresent(key -> log.warnOnce(READABLE, "chmod 600 " + key));
+                .ifPresentOrElse(
+                        key -> log.risk(Risk.Kind.SETUP, READABLE, "chmod 600 " + key), () -> log.resolved(READABLE));
     }
 
     /** Why the own trust refuses the own certificate. A client, or a port for clients, needs only one of its uses. */
@@ -90,7 +96,7 @@ public final class ReloadingCertificates {
             hasTrustedItself = true;
             log.resolved(UNTRUSTED);
         } else if (isBetweenNodes || hasTrustedItself) {
-            log.warnOnce(UNTRUSTED, objection.get());
+            log.risk(hasTrustedItself ? Risk.Kind.CREDENTIALS : Risk.Kind.SETUP, UNTRUSTED, objection.get());
         }
     }
 
@@ -121,7 +127,7 @@ public final class ReloadingCertificates {
             }
             log.resolved(SUBJECT);
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            log.warnOnce(SUBJECT, e.getMessage() + "; the previous ones stay in use");
+            log.risk(Risk.Kind.CREDENTIALS, SUBJECT, e.getMessage() + "; the previous ones stay in use");
         }
         warnBeforeExpiry();
         warnIfKeyIsReadable();
@@ -145,8 +151,15 @@ public final class ReloadingCertificates {
         Instant end = credentials.validUntil();
         Duration validity = Duration.between(credentials.validFrom(), end);
         if (Instant.now().isAfter(end.minus(validity.dividedBy(WARN_AT_FRACTION)))) {
-            log.warnOnce("the certificate should be renewed", "it is valid until " + end);
+            log.risk(Risk.Kind.CREDENTIALS, EXPIRING, "it is valid until " + end);
+        } else {
+            log.resolved(EXPIRING);
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return log.risks();
     }
 
     public void close() {

@@ -6,15 +6,18 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** TLS on every connection, each with the newest certificate at that time. */
-public final class TlsSecurity implements ConnectionSecurity {
+public final class TlsSecurity implements ConnectionSecurity, RiskSource {
     /** Limits the wait for TLS's close_notify to be sent: a peer that does not read would delay the close. */
     private static final long CLOSE_NOTIFY_MILLIS = 500;
 
@@ -94,6 +97,11 @@ public final class TlsSecurity implements ConnectionSecurity {
                 var unused = ctx.close();
             }
         };
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(certificates);
     }
 
     @Override

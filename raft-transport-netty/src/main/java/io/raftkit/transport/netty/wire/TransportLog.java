@@ -33,7 +33,9 @@ public final class TransportLog implements RiskSource {
     private final LongSupplier nanoTime;
     private final Consumer<Throwable> onLinkageError;
     private final LongAdder errors = new LongAdder();
-    private final Map<String, Risk> risks = new ConcurrentSkipListMap<>();
+    private final Map<String, Reported> risks = new ConcurrentSkipListMap<>();
+
+    private record Reported(Risk risk, long at, long validNanos) {}
 
     /** A logged problem. */
     private record Problem(String reason, long loggedAt) {}
@@ -128,7 +130,17 @@ public final class TransportLog implements RiskSource {
 
     /** Like {@link #warnOnce}, and a risk until it is {@link #resolved}. Strangers must not choose the subject. */
     public void risk(Risk.Kind kind, String subject, String reason) {
-        risks.put(subject, new Risk(kind, prefix + Endpoint.printable(subject + ": " + reason)));
+        report(kind, subject, reason, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #risk}, for a problem without a clear end: it counts until it has not recurred for a minute. */
+    public void recurringRisk(String subject, String reason) {
+        report(Risk.Kind.OTHER, subject, reason, TimeUnit.MINUTES.toNanos(1));
+    }
+
+    private void report(Risk.Kind kind, String subject, String reason, long validNanos) {
+        Risk risk = new Risk(kind, prefix + Endpoint.printable(subject + ": " + reason));
+        risks.put(subject, new Reported(risk, nanoTime.getAsLong(), validNanos));
         warnOnce(subject, reason);
     }
 
@@ -142,6 +154,7 @@ public final class TransportLog implements RiskSource {
 
     @Override
     public List<Risk> risks() {
-        return List.copyOf(risks.values());
+        risks.values().removeIf(each -> nanoTime.getAsLong() - each.at() >= each.validNanos());
+        return risks.values().stream().map(Reported::risk).toList();
     }
 }

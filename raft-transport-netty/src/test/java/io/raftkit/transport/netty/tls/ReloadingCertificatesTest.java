@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.netty.pkitesting.X509Bundle;
 import io.raftkit.error.TransportException;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.transport.netty.wire.TransportLog;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -346,5 +347,19 @@ class ReloadingCertificatesTest {
         Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
         read();
         assertThat(warnings).hasSize(1);
+    }
+
+    @Test
+    void aNearExpiryAndAFailedReloadAreRisksUntilTheRenewal() throws IOException {
+        ReloadingCertificates certificates = read(AUTHORITY.expiringSoon("n1"));
+        write("node.pem", "");
+        certificates.reload();
+        assertThat(certificates.risks())
+                .extracting(Risk::kind)
+                .containsExactly(Risk.Kind.CREDENTIALS, Risk.Kind.CREDENTIALS);
+
+        AUTHORITY.options(directory, AUTHORITY.of("n1"));
+        certificates.reload();
+        assertThat(certificates.risks()).isEmpty();
     }
 }

@@ -1,0 +1,137 @@
+package io.raftkit.runtime;
+
+import io.raftkit.consensus.RaftCore;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeGauges;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The risks that a leader sees in its members: a voter that is gone, and a version that is held back. They are computed
+ * on request, so a quiet group needs no timer for them. A new leader counts the times from its election.
+ */
+@NodeScope
+final class MemberRisks {
+
+    /** Longer than an ordinary restart. */
+    private static final int TIMEOUTS_UNTIL_GONE = 60;
+
+    /** A new leader has heard the levels of all running members by then. */
+    private static final int TIMEOUTS_UNTIL_HELD = 10;
+
+    /** A rolling upgrade reaches its next member within this time. */
+    private static final Duration UNTIL_STUCK = Duration.ofHours(1);
+
+    /** The members that lack the highest feature level, and the highest application version, of any member. */
+    private record Holders(Levels highest, List<NodeId> ofFeatures, List<NodeId> ofApplication) {}
+
+    private record Hold(Holders holders, long since) {}
+
+    private final NodeSettings settings;
+    private final EventLoop clock;
+    private volatile @Nullable Hold hold;
+
+    @Inject
+    MemberRisks(NodeSettings settings, NodeLoops loops) {
+        this.settings = settings;
+        this.clock = loops.raft();
+    }
+
+    /** Notes the levels of the followers, of which only a leader has any. On the raft loop. */
+    void measure(Levels inUse, List<RaftCore.Replica> followers, long now) {
+        Levels highest = settings.levels();
+        for (RaftCore.Replica follower : followers) {
+            highest = highest.highest(follower.levels());
+        }
+        if (followers.isEmpty() || inUse.covers(highest)) {
+            hold = null;
+            return;
+        }
+        Map<NodeId, Levels> supported = new TreeMap<>();
+        supported.put(settings.self(), settings.levels().highest(inUse));
+        followers.forEach(each -> supported.put(each.id(), each.levels().highest(inUse)));
+        Holders holders = new Holders(
+                highest,
+                lacking(supported, new Levels(highest.features(), 0)),
+                lacking(supported, new Levels(0, highest.application())));
+        Hold last = hold;
+        if (last == null || !last.holders().equals(holders)) {
+            hold = new Hold(holders, now);
+        }
+    }
+
+    private static List<NodeId> lacking(Map<NodeId, Levels> supported, Levels wanted) {
+        return supported.entrySet().stream()
+                .filter(each -> !each.getValue().covers(wanted))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The risks of a leader with these followers. From any thread. */
+    List<Risk> of(Configuration configuration, List<NodeGauges.Follower> followers) {
+        List<Risk> risks = new ArrayList<>();
+        for (NodeGauges.Follower follower : followers) {
+            if (configuration.isVoter(follower.id())
+                    && follower.silence().compareTo(timeouts(TIMEOUTS_UNTIL_GONE)) >= 0) {
+                risks.add(new Risk(
+                        Risk.Kind.VOTER_GONE,
+                        "the voter " + follower.id() + " has not answered its leader for "
+                                + follower.silence().toSeconds()
+                                + " s: start or replace it, and stop no other voter until then"));
+            }
+        }
+        Hold present = hold;
+        if (present != null) {
+            Duration age = Duration.ofNanos(clock.nanoTime() - present.since());
+            if (age.compareTo(timeouts(TIMEOUTS_UNTIL_HELD)) >= 0) {
+                risks.addAll(held(present.holders(), age, followers));
+            }
+        }
+        return risks;
+    }
+
+    /** A member with {@code newestFeatures} answers like an earlier release, so only silence shows a stuck level. */
+    private static List<Risk> held(Holders holders, Duration age, List<NodeGauges.Follower> followers) {
+        List<Risk> risks = new ArrayList<>();
+        if (!holders.ofFeatures().isEmpty()) {
+            List<NodeId> silent = followers.stream()
+                    .filter(each -> each.silence().compareTo(UNTIL_STUCK) >= 0)
+                    .map(NodeGauges.Follower::id)
+                    .toList();
+            risks.add(heldBy(
+                    holders.ofFeatures(),
+                    "feature level " + holders.highest().features(),
+                    silent.containsAll(holders.ofFeatures())));
+        }
+        if (!holders.ofApplication().isEmpty()) {
+            risks.add(heldBy(
+                    holders.ofApplication(),
+                    "application version " + holders.highest().application(),
+                    age.compareTo(UNTIL_STUCK) >= 0));
+        }
+        return risks;
+    }
+
+    private static Risk heldBy(List<NodeId> members, String version, boolean isStuck) {
+        return new Risk(
+                isStuck ? Risk.Kind.UPGRADE_STUCK : Risk.Kind.VERSION_HELD,
+                version + " waits for the members " + members
+                        + ": to begin it, start each with a version and settings that support it, or remove it");
+    }
+
+    private Duration timeouts(int count) {
+        return settings.config().electionTimeout().multipliedBy(count);
+    }
+}

@@ -1,0 +1,26 @@
+package io.raftkit.testkit.simulation.oracle;
+
+import io.raftkit.RaftNode;
+import io.raftkit.model.Risk;
+import java.util.Optional;
+
+/**
+ * A running node, and the faults that would justify its risks.
+ *
+ * @param wasDamaged whether data on its disk was ever corrupted
+ * @param hasNamesake whether another cluster has had the name of its group
+ */
+public record Reporter(RaftNode raft, boolean wasDamaged, boolean hasNamesake) {
+
+    /** A risk that names a fault that the simulation has not injected. Replicas never differ in it. */
+    Optional<Risk> falseRisk() {
+        return raft.risks().stream()
+                .filter(risk -> switch (risk.kind()) {
+                    case DAMAGE -> !wasDamaged;
+                    case OTHER_CLUSTER -> !hasNamesake;
+                    case REPLICAS_DIFFER -> true;
+                    default -> false;
+                })
+                .findFirst();
+    }
+}
