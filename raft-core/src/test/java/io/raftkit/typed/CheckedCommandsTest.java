@@ -14,6 +14,7 @@ import io.raftkit.error.UndecidedException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.runtime.VirtualCluster;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Checked;
@@ -340,6 +341,7 @@ class CheckedCommandsTest {
             assertThatThrownBy(() -> SUM.result(machine.apply(context(features, Checked.NO), word)))
                     .isInstanceOf(InvalidRequestException.class);
         }
+        assertThat(RiskSource.of(machine)).singleElement().asString().contains("STATE_IN_DOUBT", "entry 12@3");
         for (Checked checked : List.of(Checked.YES, Checked.BY_EARLIER_VERSION)) {
             assertThatThrownBy(() -> machine.apply(context(Levels.REVISED_RULES, checked), word))
                     .hasMessageContainingAll("entry 12@3", "word");

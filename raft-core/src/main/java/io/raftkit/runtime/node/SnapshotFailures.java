@@ -76,7 +76,7 @@ final class SnapshotFailures implements RiskSource {
         return switch (activity) {
             case TAKING ->
                 "could not take its last snapshot: " + cause + ". Backups, new members and a short log need"
-                        + " snapshots: mend the cause, then run 'raftkit snapshot take' at this server";
+                        + " snapshots: mend the cause, then run 'raftkit snapshot take' there";
             case SENDING ->
                 "cannot send a snapshot that another member needs: " + cause
                         + ". Check its snapshot store, or transfer the leadership";

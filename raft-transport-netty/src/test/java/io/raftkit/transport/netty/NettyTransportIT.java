@@ -69,6 +69,7 @@ class NettyTransportIT {
             one.send(two, numbered(6));
             assertThat(number(two.next(N1))).isEqualTo(6);
             assertThat(one.transport.droppedMessages()).isEqualTo(dropped + 1);
+            assertThat(one.transport.risks()).singleElement().asString().contains("maxFrameBytes");
         }
     }
 
