@@ -8,15 +8,18 @@ import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The one place that lists the risks of a node, as {@link HealthCheck} names the causes that stop its service. */
 @NodeScope
 final class RiskCheck {
 
+    private final StateTrust trust;
     private final NodePorts ports;
     private final ReplicaComparison comparison;
     private final NodeSettings settings;
@@ -30,12 +33,14 @@ final class RiskCheck {
             EarlyParts early,
             MemberRisks members,
             Gauges gauges,
+            StateTrust trust,
             NodePorts ports,
             ReplicaComparison comparison) {
         this.settings = settings;
         this.early = early;
         this.members = members;
         this.gauges = gauges;
+        this.trust = trust;
         this.ports = ports;
         this.comparison = comparison;
     }
@@ -45,6 +50,7 @@ final class RiskCheck {
         List<Risk> risks = new ArrayList<>(early.risks().present());
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
+        Optional.ofNullable(trust.damage()).ifPresent(damage -> risks.add(new Risk(Risk.Kind.DAMAGE, damage)));
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }
