@@ -54,6 +54,10 @@ final class RiskCheck {
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }
+        if (comparison.hasFailed()) {
+            String what = " no longer compares its results with other members: mend the cause in its log, and restart";
+            risks.add(new Risk(Risk.Kind.OTHER, settings + what));
+        }
         if (status.isLeader() && early.lifecycle().isRunning()) {
             risks.addAll(members.of(status.configuration(), gauges.followers()));
         }

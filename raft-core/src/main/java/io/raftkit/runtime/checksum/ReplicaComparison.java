@@ -269,6 +269,11 @@ public final class ReplicaComparison {
         }));
     }
 
+    /** Whether a failure has ended the comparison. From any thread. */
+    public boolean hasFailed() {
+        return hasFailed;
+    }
+
     private final class Host implements LeaderComparison.Host {
         @Override
         public void ask(NodeId follower, RequestChecksums request) {
