@@ -33,6 +33,8 @@ interface NodeComponent extends StartedNode {
 
     Peers peers();
 
+    OtherClusters otherClusters();
+
     ClientAddresses clientAddresses();
 
     Applier applier();

@@ -27,6 +27,8 @@ final class RiskCheck {
     private final MemberRisks members;
     private final Gauges gauges;
 
+    private final OtherClusters otherClusters;
+
     @Inject
     RiskCheck(
             NodeSettings settings,
@@ -35,7 +37,9 @@ final class RiskCheck {
             Gauges gauges,
             StateTrust trust,
             NodePorts ports,
-            ReplicaComparison comparison) {
+            ReplicaComparison comparison,
+            OtherClusters otherClusters) {
+        this.otherClusters = otherClusters;
         this.settings = settings;
         this.early = early;
         this.members = members;
@@ -48,6 +52,7 @@ final class RiskCheck {
     /** From any thread. */
     List<Risk> present(NodeStatus status) {
         List<Risk> risks = new ArrayList<>(early.risks().present());
+        otherClusters.risk().ifPresent(risks::add);
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         Optional.ofNullable(trust.damage()).ifPresent(damage -> risks.add(new Risk(Risk.Kind.DAMAGE, damage)));

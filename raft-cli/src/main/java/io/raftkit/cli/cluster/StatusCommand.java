@@ -1,12 +1,14 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.cli.terminal.Output;
 import io.raftkit.model.Risk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +105,17 @@ public final class StatusCommand implements Callable<Integer> {
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
             cluster.out().println("To see their problems, run this on their machines, or use --client.");
         }
-        return nodes.values().stream().anyMatch(view -> "leader".equals(view.role())) && isAcceptable(nodes);
+        return isOneCluster(nodes)
+                && nodes.values().stream().anyMatch(view -> "leader".equals(view.role()))
+                && isAcceptable(nodes);
+    }
+
+    private boolean isOneCluster(Map<String, ServerView> nodes) {
+        Optional<String> problem = MixedClusters.among(nodes);
+        PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
+        problem.ifPresent(text -> errors.println("error: " + Output.printable(text)));
+        errors.flush();
+        return problem.isEmpty();
     }
 
     private static List<Risk> risks(Map<String, ServerView> nodes) {

@@ -18,6 +18,7 @@ import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -171,6 +172,11 @@ public final class CompatibleTransport implements Transport, RiskSource {
     }
 
     @Override
+    public Optional<Duration> redialTime() {
+        return transport.redialTime();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
     }
@@ -222,6 +228,11 @@ public final class CompatibleTransport implements Transport, RiskSource {
                 knowsHosts = true;
             }
             receiver.receive(from, envelope);
+        }
+
+        @Override
+        public void met(NodeId peer, ClusterId cluster) {
+            receiver.met(peer, cluster);
         }
 
         @Override

@@ -14,6 +14,7 @@ import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -127,6 +128,11 @@ final class GroupTransport implements Transport, RiskSource {
     }
 
     @Override
+    public Optional<Duration> redialTime() {
+        return shared.redialTime();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
     }
@@ -182,6 +188,8 @@ final class GroupTransport implements Transport, RiskSource {
 
     void receive(NodeId from, Envelope envelope) {
         if (isOfOtherCluster(from, envelope.cluster())) {
+            boolean isGone = envelope.message() instanceof HostMessage.GroupGone;
+            deliver(node -> node.met(from, isGone ? ClusterId.NONE : envelope.cluster()));
             return;
         }
         if (envelope.message() instanceof HostMessage.GroupGone) {

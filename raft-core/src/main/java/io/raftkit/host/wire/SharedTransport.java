@@ -11,10 +11,12 @@ import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,6 +47,7 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
 
     private volatile Transport.@Nullable Local local;
     private volatile @Nullable Throwable failure;
+    private volatile long startedAt;
 
     /** Receives what concerns the host as a whole. Called on any thread; must not block. */
     public interface Listener {
@@ -82,6 +85,7 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
     public void start(Transport.Local host) {
         local = host;
         transport.start(host, new Dispatcher());
+        startedAt = raft.nanoTime();
         addresses.start(host.self());
     }
 
@@ -140,6 +144,13 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
 
     Transport transport() {
         return transport;
+    }
+
+    /** The rest of the transport's redial time, because the other hosts connect once for all groups. */
+    Optional<Duration> redialTime() {
+        return transport
+                .redialTime()
+                .map(whole -> Duration.ofNanos(Math.max(0, whole.toNanos() - (raft.nanoTime() - startedAt))));
     }
 
     AddressBook addresses() {

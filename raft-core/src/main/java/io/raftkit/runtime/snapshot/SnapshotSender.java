@@ -186,6 +186,7 @@ public final class SnapshotSender {
                 }
             } catch (IOException | RuntimeException e) {
                 LOG.warn("{} cannot read the snapshot that {} requests", settings, to, e);
+                reporter.snapshotFailed(SnapshotProgress.Activity.SENDING, e);
             }
         });
     }

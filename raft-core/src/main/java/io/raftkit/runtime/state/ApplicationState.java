@@ -7,6 +7,7 @@ import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,6 +84,19 @@ public final class ApplicationState implements RiskSource {
         return machine;
     }
 
+    /** The named state machines, or else the only one. */
+    public List<StateMachine> parts() {
+        return named.isEmpty() ? List.of(machine) : named.get(0);
+    }
+
+    /** The layers that can list their rows. */
+    public List<StateRows> listingRows() {
+        return layers.stream()
+                .filter(StateRows.class::isInstance)
+                .map(StateRows.class::cast)
+                .toList();
+    }
+
     /** Tells whether the state machine understands addresses. */
     public Names names() {
         return names;
@@ -127,6 +141,15 @@ public final class ApplicationState implements RiskSource {
     /** Empties the named state machines that a later version of the application introduces. */
     public void resetUnlessInForce(int applicationVersion) {
         named.forEach(parts -> parts.resetUnlessInForce(applicationVersion));
+    }
+
+    /**
+     * Lets later captures contain the named state machines that no command has reached.
+     *
+     * @return the application version in which all of them are in force
+     */
+    public int captureAllParts() {
+        return named.stream().mapToInt(Parts::captureAll).max().orElse(0);
     }
 
     /** Notes that the state machine holds the state of a node from now on. */

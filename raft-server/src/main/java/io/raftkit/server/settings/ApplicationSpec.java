@@ -64,7 +64,14 @@ public record ApplicationSpec(
         Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);
         Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
         Optional<Boolean> outvotes = given.find(Settings.OUTVOTE_REPLICAS);
+        boolean neverBootstraps = !given.get(Settings.IN_MEMORY) && given.get(Settings.NEVER_BOOTSTRAP);
+        if (neverBootstraps) {
+            given.node().neverBootstrap();
+        }
         Consumer<GroupBuilder> defaults = group -> {
+            if (neverBootstraps) {
+                group.neverBootstrap();
+            }
             outvotes.ifPresent(group::outvoteReplicas);
             linger.ifPresent(group::linger);
             features.ifPresent(group::newestFeatures);

@@ -5,10 +5,12 @@ import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * A {@link MapDbStateMachine} whose commands, queries and results are values. Give the node {@code
@@ -19,7 +21,7 @@ import java.util.List;
  * @param <R> the results of both
  */
 public abstract class MapDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, AutoCloseable, RiskSource {
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, RiskSource {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -30,6 +32,11 @@ public abstract class MapDbTypedStateMachine<C, Q, R>
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        return CollectionRows.list(state.db(), rows);
     }
 
     @Override

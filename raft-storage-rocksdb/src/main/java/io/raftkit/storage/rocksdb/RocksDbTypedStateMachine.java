@@ -5,11 +5,13 @@ import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * A {@link RocksDbStateMachine} whose commands, queries and results are values. Give the node {@code
@@ -20,7 +22,7 @@ import java.util.List;
  * @param <R> the results of both
  */
 public abstract class RocksDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, AutoCloseable, RiskSource {
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, RiskSource {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -31,6 +33,12 @@ public abstract class RocksDbTypedStateMachine<C, Q, R>
     /** The column families. */
     protected final RocksDbState state() {
         return state;
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        state.listRows(rows);
+        return true;
     }
 
     @Override

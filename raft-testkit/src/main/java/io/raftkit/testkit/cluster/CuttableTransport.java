@@ -10,6 +10,7 @@ import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +98,11 @@ final class CuttableTransport implements Transport, RiskSource {
     }
 
     @Override
+    public Optional<Duration> redialTime() {
+        return transport.redialTime();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
     }
@@ -123,6 +129,13 @@ final class CuttableTransport implements Transport, RiskSource {
         public void receive(NodeId from, Envelope envelope) {
             if (reaches(from)) {
                 receiver.receive(from, envelope);
+            }
+        }
+
+        @Override
+        public void met(NodeId peer, ClusterId cluster) {
+            if (reaches(peer)) {
+                receiver.met(peer, cluster);
             }
         }
 
