@@ -4,6 +4,7 @@ import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Risk;
 import io.raftkit.recovery.Stores;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.settings.ApplicationSpec;
@@ -13,6 +14,7 @@ import io.raftkit.storage.mapdb.MapDbLogStore;
 import io.raftkit.transport.netty.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -120,6 +122,10 @@ public final class RaftServer implements AutoCloseable {
             return spec.spelling().refusingAs(IllegalArgumentException::new, () -> {
                 security.start(timer);
                 served.start();
+                served.addRiskSource(security);
+                served.addRiskSource(() -> spec.warnings().stream()
+                        .map(line -> new Risk(Risk.Kind.SETUP, line))
+                        .toList());
                 ports.open();
                 return this;
             });
@@ -169,6 +175,11 @@ public final class RaftServer implements AutoCloseable {
      */
     public boolean waitsForOthers() {
         return served.waitsForOthers();
+    }
+
+    /** The {@linkplain RaftNode#risks risks} of the node or host, with those of the tokens and ports. */
+    public List<Risk> risks() {
+        return served.risks();
     }
 
     /** The id of the node, and its address for other nodes. */

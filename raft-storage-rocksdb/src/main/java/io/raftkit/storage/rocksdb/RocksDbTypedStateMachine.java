@@ -1,13 +1,16 @@
 package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine.Commit;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.StateRows;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -19,7 +22,7 @@ import java.util.function.BiConsumer;
  * @param <R> the results of both
  */
 public abstract class RocksDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable {
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, RiskSource {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -76,6 +79,11 @@ public abstract class RocksDbTypedStateMachine<C, Q, R>
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(state);
     }
 
     @Override

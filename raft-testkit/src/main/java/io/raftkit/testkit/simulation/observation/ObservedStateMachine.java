@@ -1,6 +1,8 @@
 package io.raftkit.testkit.simulation.observation;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateRows;
 import java.io.DataInputStream;
@@ -9,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 
@@ -19,7 +22,7 @@ import java.util.function.BiConsumer;
  * state that gave it. Both numbers have eight bytes. With them, {@code Linearizability} checks a history without a
  * search.
  */
-public class ObservedStateMachine implements StateMachine, StateRows {
+public class ObservedStateMachine implements StateMachine, StateRows, RiskSource {
     private final StateMachine machine;
     final NodeView view;
     final Observer observer;
@@ -124,5 +127,10 @@ public class ObservedStateMachine implements StateMachine, StateRows {
         digest = header.readLong();
         machine.restore(source);
         observer.restored(view, lastIndex, digest);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(machine);
     }
 }

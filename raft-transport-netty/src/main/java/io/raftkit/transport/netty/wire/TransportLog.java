@@ -3,8 +3,12 @@ package io.raftkit.transport.netty.wire;
 import io.raftkit.error.TransportException;
 import io.raftkit.libraries.Library;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -19,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. It remembers a limited number of problems, because any client can cause new ones.
  */
-public final class TransportLog {
+public final class TransportLog implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger("io.raftkit.transport.netty.NettyTransport");
     private static final int MAX_PROBLEMS = 256;
     private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -29,6 +33,9 @@ public final class TransportLog {
     private final LongSupplier nanoTime;
     private final Consumer<Throwable> onLinkageError;
     private final LongAdder errors = new LongAdder();
+    private final Map<String, Reported> risks = new ConcurrentSkipListMap<>();
+
+    private record Reported(Risk risk, long at, long validNanos) {}
 
     /** A logged problem. */
     private record Problem(String reason, long loggedAt) {}
@@ -121,10 +128,33 @@ public final class TransportLog {
         warn(subject + ": " + reason);
     }
 
+    /** Like {@link #warnOnce}, and a risk until it is {@link #resolved}. Strangers must not choose the subject. */
+    public void risk(Risk.Kind kind, String subject, String reason) {
+        report(kind, subject, reason, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #risk}, for a problem without a clear end: it counts until it has not recurred for a minute. */
+    public void recurringRisk(String subject, String reason) {
+        report(Risk.Kind.OTHER, subject, reason, TimeUnit.MINUTES.toNanos(1));
+    }
+
+    private void report(Risk.Kind kind, String subject, String reason, long validNanos) {
+        Risk risk = new Risk(kind, prefix + Endpoint.printable(subject + ": " + reason));
+        risks.put(subject, new Reported(risk, nanoTime.getAsLong(), validNanos));
+        warnOnce(subject, reason);
+    }
+
     /** Ends the problem with {@code subject}: the next one is logged, even if its reason is the same. */
     public void resolved(String subject) {
+        risks.remove(subject);
         synchronized (problems) {
             problems.remove(subject);
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        risks.values().removeIf(each -> nanoTime.getAsLong() - each.at() >= each.validNanos());
+        return risks.values().stream().map(Reported::risk).toList();
     }
 }
