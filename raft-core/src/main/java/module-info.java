@@ -26,6 +26,11 @@ module io.raftkit.core {
     exports io.raftkit.session;
     exports io.raftkit.codec.v1 to
             com.google.protobuf;
+    exports io.raftkit.damage to
+            io.raftkit.server,
+            io.raftkit.snapshot,
+            io.raftkit.storage.mapdb,
+            io.raftkit.storage.rocksdb;
     exports io.raftkit.machines to
             io.raftkit.client;
     exports io.raftkit.runtime.state to

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The log or snapshot store has failed, is damaged, or belongs to another server or cluster. A failed write stops the
  * node.
  */
-public sealed class StorageException extends RaftException permits DamagedLogException {
+public sealed class StorageException extends RaftException permits DamagedLogException, DamagedStateException {
     private static final long serialVersionUID = 1;
 
     public StorageException(String message) {

@@ -76,6 +76,15 @@ final class DiskSpace {
         }
     }
 
+    /** Uses the same timer for a {@link MarkedLog}. A loop that refuses it must not fail writes that are durable. */
+    void markLater(Context context) {
+        try {
+            retryLater(context);
+        } catch (RuntimeException e) {
+            LOG.debug("{}/{}: the log is marked only when it closes", context.group(), context.self(), e);
+        }
+    }
+
     /** Tries again later, because an allocation has failed for another reason than space. */
     void postponed(Context context, Exception why) {
         LOG.warn("{}/{}: the log cannot allocate space yet: {}", context.group(), context.self(), explain(why));

@@ -21,23 +21,23 @@ public final class DiskWorker {
     private final WriteQueue queue;
     private final GuardedLog log;
     private final DeferredCallbacks callbacks;
+    private final DiskSpace space;
     private final GroupCommit commits;
     private final Preallocation preallocation;
 
     // Created once: a write should leave little garbage.
     private final Runnable drain = this::drain;
-    private final Runnable commit;
+    private final Runnable commit = this::commit;
     private final Runnable preallocate = this::preallocate;
 
     /** A worker for a log that is not open yet. Runs {@code callbacks} whenever it has released its lock. */
     public DiskWorker(WriteQueue queue, GuardedLog log, DeferredCallbacks callbacks) {
-        DiskSpace space = new DiskSpace(callbacks, this::retry);
+        this.space = new DiskSpace(callbacks, this::retry);
         this.queue = queue;
         this.log = log;
         this.callbacks = callbacks;
         this.commits = new GroupCommit(queue, log, space, callbacks);
         this.preallocation = new Preallocation(space);
-        this.commit = commits::commitNext;
     }
 
     /** Opens the log on the calling thread, see {@link LogStore#recover}. Closes a log that cannot be opened. */
@@ -55,6 +55,7 @@ public final class DiskWorker {
         try {
             RecoveredLog recovered = log.recover(context);
             queue.opened(context);
+            markLater();
             return recovered;
         } catch (IOException | RuntimeException e) {
             closeAfter(e);
@@ -110,14 +111,36 @@ public final class DiskWorker {
         callbacks.run();
     }
 
+    private void commit() {
+        commits.commitNext();
+        markLater();
+    }
+
+    private void markLater() {
+        if (log.needsMark()) {
+            space.markLater(queue.context());
+        }
+    }
+
+    private void markIfIdle() {
+        try {
+            if (queue.isEmpty() || queue.shortage() != null) {
+                log.mark();
+            }
+        } catch (IOException e) {
+            queue.fail(e, List.of());
+        }
+    }
+
     private void preallocate() {
         if (queue.shortage() == null && !preallocation.hasFailed()) {
             log.preallocate(preallocation, queue.context());
         }
     }
 
-    /** Tries again to write and preallocate. Runs on the disk loop. */
+    /** Marks an idle log, and tries again to write and preallocate. Runs on the disk loop. */
     private void retry() {
+        onDisk(this::markIfIdle);
         preallocation.retry();
         queue.stopWaitingForSpace();
         scheduleDrain();

@@ -93,6 +93,18 @@ public final class GuardedLog {
         log.sync();
     }
 
+    /** See {@link MarkedLog#needsMark}. */
+    boolean needsMark() {
+        return log instanceof MarkedLog marked && marked.needsMark();
+    }
+
+    /** Takes no lock, like {@link #sync}. */
+    void mark() throws IOException {
+        if (log instanceof MarkedLog marked) {
+            marked.mark();
+        }
+    }
+
     /** See {@link Preallocation#advance}. */
     void preallocate(Preallocation preallocation, Context context) {
         content.lock();

@@ -3,6 +3,7 @@ package io.raftkit.store;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.Verifiable;
 import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * which makes those of all replicas durable. It is compacted only while no change waits. All other calls come one at a
  * time, and not while changes wait. Exceptions mean what they mean for a {@link BlockingLog}.
  */
-public interface SharedDisk extends LogSpace {
+public interface SharedDisk extends LogSpace, MarkedLog, Verifiable {
     /** Receives what {@link #preallocate} finds. */
     interface Events {
         /** A part of the log was deleted: writes that found no space may find it now. */

@@ -8,11 +8,14 @@ import io.raftkit.spi.DeferredCallbacks;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.spi.SharedLog;
+import io.raftkit.spi.Verifier;
 import io.raftkit.store.Uninterrupted.Step;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
@@ -38,6 +41,7 @@ public final class SharedStore {
     private final SharedReports reports;
     private final LogStore.Context reporting;
     private final SharedCommit commits;
+    private final DiskSpace space;
     private final Preallocation preallocation;
     private final Background background = new Background();
     private final Runnable drain = this::drain;
@@ -55,8 +59,42 @@ public final class SharedStore {
         this.reports = new SharedReports(host, callbacks);
         this.reporting = new LogStore.Context(host.deployment(), host.self(), host.disk(), reports);
         this.commits = new SharedCommit(disk, reports, callbacks, host.disk());
-        this.preallocation = new Preallocation(new DiskSpace(callbacks, this::retry));
+        this.space = new DiskSpace(callbacks, this::retry);
+        this.preallocation = new Preallocation(space);
         disk.reportTo(background);
+        markLater();
+    }
+
+    private void markLater() {
+        if (disk.needsMark()) {
+            space.markLater(reporting);
+        }
+    }
+
+    /** All replicas see the damage of the shared files, and the one that was opened first reads them. */
+    Verifier verifierOf(SharedView view) {
+        return new Verifier() {
+            @Override
+            public Pass begin() throws IOException {
+                return (isFirst(view) ? disk.verifier() : NONE).begin();
+            }
+
+            @Override
+            public Optional<String> damage() {
+                return disk.verifier().damage();
+            }
+
+            @Override
+            public List<Path> setAside() throws IOException {
+                return (isFirst(view) ? disk.verifier() : NONE).setAside();
+            }
+        };
+    }
+
+    private boolean isFirst(SharedView view) {
+        synchronized (views) {
+            return !views.isEmpty() && views.values().iterator().next().equals(view);
+        }
     }
 
     /** See {@link SharedLog#replicas}. */
@@ -127,6 +165,7 @@ public final class SharedStore {
             Step step = checked.get();
             try {
                 Uninterrupted.perform(step);
+                markLater();
             } catch (NoSpaceException e) {
                 throw new StorageException(
                         "the replica of group " + group + " cannot be " + verb + ": the disk of the log is full ("
@@ -198,6 +237,7 @@ public final class SharedStore {
         try {
             if (!isClosed && failure == null) {
                 step.run();
+                markLater();
             }
         } catch (IOException | RuntimeException | Error e) {
             var unused = fail(e);
@@ -207,9 +247,12 @@ public final class SharedStore {
         callbacks.run();
     }
 
-    /** Tries again to write and preallocate. Runs on the disk loop. */
+    /** Marks an idle log, and tries again to write and preallocate. Runs on the disk loop. */
     private void retry() {
         onDisk(() -> {
+            if (!commits.hasWork()) {
+                disk.mark();
+            }
             preallocation.retry();
             commits.stopWaitingForSpace();
         });

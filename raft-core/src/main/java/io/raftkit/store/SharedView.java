@@ -10,12 +10,14 @@ import io.raftkit.spi.DeferredCallbacks;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** An open replica of a {@link SharedStore}: a queue and an overlay of its own, and no task. */
-final class SharedView implements LogStore {
+final class SharedView implements LogStore, Verifiable {
     final GroupId group;
     final WriteQueue queue;
     final GuardedLog log;
@@ -27,9 +29,11 @@ final class SharedView implements LogStore {
     long reportedUsable = -1;
 
     private final SharedStore store;
+    private final Verifier verifier;
 
     SharedView(SharedStore store, GroupId group, BlockingLog replica, DeferredCallbacks callbacks) {
         this.store = store;
+        this.verifier = store.verifierOf(this);
         this.group = group;
         this.queue = new WriteQueue(callbacks);
         this.log = new GuardedLog(replica, queue);
@@ -49,6 +53,11 @@ final class SharedView implements LogStore {
                     ? refused
                     : new StorageException("the log of group " + group + " cannot be opened: " + e, e);
         }
+    }
+
+    @Override
+    public Verifier verifier() {
+        return verifier;
     }
 
     /** The listener of the node; only after {@link #recover}. */

@@ -10,6 +10,8 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -39,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>A snapshot is written to a temporary file, synced and renamed, and the directory is synced; only then are older
  * snapshots deleted. A crash at any time leaves the earlier snapshots, with or without the new one. An incomplete file,
  * or one with a wrong checksum, is never served: {@link #latest} skips it with a warning, and a stream that finds
- * damage fails before it returns a wrong byte.
+ * damage fails before it returns a wrong byte. A node then takes a new one, and the file moves to {@code damaged-N}.
  *
  * <p>A snapshot from another server is received into {@code snapshot-<index>-<term>.raft.part}. This file survives
  * crashes, and complete chunks in it are not requested again.
@@ -53,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node locks its directory. Only one store may use it at a time; other files in it are ignored. Memory use is
  * about 1/5000 of the size of the state. Thread-safe.
  */
-public final class FileSnapshotStore implements SnapshotStore {
+public final class FileSnapshotStore implements SnapshotStore, Verifiable {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
     private static final int KEPT = 2;
 
@@ -66,7 +68,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     /** Open writers and streams. */
     private final Set<AutoCloseable> inUse = ConcurrentHashMap.newKeySet();
 
-    private final Set<Path> damaged = ConcurrentHashMap.newKeySet();
+    private final DamagedSnapshots damaged;
 
     /** Verified files, because leaders ask for the latest snapshot often. */
     private final Map<Path, Inspected> inspected = new HashMap<>();
@@ -101,6 +103,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         this.files = files;
         this.isOfReplica = isOfReplica;
         this.claim = new DirectoryClaim(files, !isOfReplica);
+        this.damaged = new DamagedSnapshots(this, files);
         this.keep = keep;
         this.codec = codec;
     }
@@ -135,6 +138,11 @@ public final class FileSnapshotStore implements SnapshotStore {
      */
     public FileSnapshotStore ofReplica() {
         return new FileSnapshotStore(files, keep, codec, true);
+    }
+
+    @Override
+    public Verifier verifier() {
+        return damaged;
     }
 
     private boolean isUnused() {
@@ -333,14 +341,8 @@ public final class FileSnapshotStore implements SnapshotStore {
             inspected.put(file, new Inspected(now.size(), now.lastModifiedTime(), snapshot, linked));
             return Optional.of(snapshot);
         } catch (DamagedSnapshotException e) {
-            ignore(file, e);
+            damaged.add(file, e);
             return Optional.empty();
-        }
-    }
-
-    private void ignore(Path file, DamagedSnapshotException damage) {
-        if (damaged.add(file)) {
-            LOG.warn("Ignoring a snapshot: {}", damage.getMessage());
         }
     }
 
@@ -357,6 +359,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private synchronized void publish(Path temporary, Snapshot snapshot) throws IOException {
         Path file = files.of(snapshot.lastIncluded());
         claim.renew();
+        List<Path> keptAside = damaged.keepAllAside();
         boolean wasSynced = isSynced;
         isSynced = false;
         rename(temporary, file);
@@ -365,6 +368,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         files.sync();
         isSynced = wasSynced;
         justReceived = temporary.equals(files.partial(snapshot.lastIncluded())) ? snapshot : null;
+        keptAside.stream().filter(damaged::contains).forEach(this::delete);
         deleteOlder();
         deleteUnusedLinks();
     }
@@ -395,11 +399,14 @@ public final class FileSnapshotStore implements SnapshotStore {
         int keptDamaged = 0;
         try {
             for (Path file : files.newestFirst()) {
+                if (damaged.isWatched() && damaged.contains(file)) {
+                    continue; // found just now: the next snapshot sets it aside
+                }
                 if (kept == keep) {
                     delete(file);
                 } else if (intact(file).isPresent()) {
                     kept++;
-                } else if (++keptDamaged > keep) {
+                } else if (++keptDamaged > keep && !damaged.isWatched()) {
                     delete(file);
                 }
             }
@@ -448,7 +455,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private final class InputListener implements StateInput.Listener {
         @Override
         public void damaged(Path file, DamagedSnapshotException damage) {
-            ignore(file, damage);
+            damaged.add(file, damage);
         }
 
         @Override
@@ -462,6 +469,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private final class FileCompletion implements SnapshotFileWriter.Completion {
         @Override
         public void publish(Path file, Snapshot snapshot) throws IOException {
+            damaged.verifyReplacement(file);
             FileSnapshotStore.this.publish(file, snapshot);
         }
 

@@ -16,6 +16,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
@@ -36,6 +37,11 @@ public final class SnapshotArchive {
             }
         }
         return Optional.empty();
+    }
+
+    /** The files of all snapshots in the directory of a {@link FileSnapshotStore}, intact or not, the newest first. */
+    public static List<Path> list(Path directory) throws IOException {
+        return new SnapshotFiles(directory).newestFirst();
     }
 
     private static boolean isIntact(Path file) throws IOException {

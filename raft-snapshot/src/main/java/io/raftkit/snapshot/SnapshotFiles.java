@@ -75,6 +75,10 @@ final class SnapshotFiles {
         }
     }
 
+    Path directory() {
+        return directory;
+    }
+
     boolean isMissing() {
         return Files.notExists(directory);
     }

@@ -8,6 +8,8 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.log.SegmentedLog;
@@ -34,12 +36,13 @@ import org.slf4j.LoggerFactory;
  * RaftNode node = RaftNode.builder().log(MapDbLogStore.open(Path.of("/var/lib/app/n1"))) ...
  * }</pre>
  */
-public final class MapDbLogStore implements LogStore {
+public final class MapDbLogStore implements LogStore, Verifiable {
     private static final Logger LOG = LoggerFactory.getLogger(MapDbLogStore.class);
 
     private final StoreDirectory directory;
     private final MapDbOptions options;
     private volatile @Nullable BlockingLogStore running;
+    private volatile Verifier verifier = Verifier.NONE;
 
     private MapDbLogStore(StoreDirectory directory, MapDbOptions options) {
         this.directory = directory;
@@ -77,6 +80,7 @@ public final class MapDbLogStore implements LogStore {
         BlockingLogStore store = new BlockingLogStore(log);
         RecoveredLog recovered = store.recover(context);
         running = store;
+        verifier = log.verifier();
         LOG.info(
                 "{}/{}: opened the log in {}: entries {} to {}, term {}",
                 context.group(),
@@ -105,6 +109,11 @@ public final class MapDbLogStore implements LogStore {
             ownership.setAside(claim(context));
             return SegmentedLog.open(directory, options, ownership, context);
         }
+    }
+
+    @Override
+    public Verifier verifier() {
+        return verifier;
     }
 
     private Ownership.Claim claim(Context context) {

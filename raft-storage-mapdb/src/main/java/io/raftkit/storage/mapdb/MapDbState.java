@@ -5,12 +5,15 @@ import io.raftkit.libraries.Library;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import io.raftkit.storage.mapdb.maps.HashedKeys;
 import io.raftkit.storage.mapdb.maps.StateDb;
 import io.raftkit.storage.mapdb.maps.StateMaps;
 import io.raftkit.storage.mapdb.maps.StateStore;
 import io.raftkit.storage.mapdb.pages.FrozenPages;
 import io.raftkit.storage.mapdb.pages.PageStore;
+import io.raftkit.storage.mapdb.pages.PageVerification;
 import io.raftkit.storage.mapdb.records.PackedRecords;
 import io.raftkit.storage.mapdb.records.Records;
 import java.io.IOException;
@@ -45,7 +48,7 @@ import org.mapdb.serializer.GroupSerializer;
  * plus a journal of about the size of the cache. Each commit gives free space back, except while a snapshot is being
  * written. Snapshots hold no removed values, but may hold removed keys as bounds of nodes.
  */
-public final class MapDbState implements AutoCloseable {
+public final class MapDbState implements Verifiable, AutoCloseable {
     private static final long CACHE_BYTES = 64 << 20;
     private static final long LEAST_CACHE_BYTES = 256 << 10;
     private static final String POSITION = "raftkit.position";
@@ -112,8 +115,10 @@ public final class MapDbState implements AutoCloseable {
 
     private static MapDbState open(PageStore pages, long cacheBytes) throws IOException {
         try {
-            return new MapDbState(pages, cacheBytes);
-        } catch (RuntimeException e) {
+            MapDbState state = new MapDbState(pages, cacheBytes);
+            pages.damage().opened(() -> new PageVerification(pages), pages);
+            return state;
+        } catch (IOException | RuntimeException e) {
             pages.close();
             throw e;
         } catch (LinkageError e) {
@@ -178,6 +183,11 @@ public final class MapDbState implements AutoCloseable {
      */
     public DB db() {
         return db;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return pages.damage();
     }
 
     /** See {@link DurableStateMachine#position}. */

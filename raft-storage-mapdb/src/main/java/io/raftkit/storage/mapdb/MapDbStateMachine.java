@@ -2,6 +2,8 @@ package io.raftkit.storage.mapdb;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -9,7 +11,7 @@ import java.io.InputStream;
  * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries, and
  * extend {@link #restore}, after which they must get their collections again.
  */
-public abstract class MapDbStateMachine implements DurableStateMachine, AutoCloseable {
+public abstract class MapDbStateMachine implements DurableStateMachine, Verifiable, AutoCloseable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -20,6 +22,11 @@ public abstract class MapDbStateMachine implements DurableStateMachine, AutoClos
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

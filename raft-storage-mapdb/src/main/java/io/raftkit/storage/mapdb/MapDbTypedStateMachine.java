@@ -3,6 +3,8 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +17,8 @@ import java.io.InputStream;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public abstract class MapDbTypedStateMachine<C, Q, R> implements DurableTypedStateMachine<C, Q, R>, AutoCloseable {
+public abstract class MapDbTypedStateMachine<C, Q, R>
+        implements DurableTypedStateMachine<C, Q, R>, Verifiable, AutoCloseable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -26,6 +29,11 @@ public abstract class MapDbTypedStateMachine<C, Q, R> implements DurableTypedSta
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

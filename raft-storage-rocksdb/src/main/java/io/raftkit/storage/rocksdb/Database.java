@@ -2,17 +2,19 @@ package io.raftkit.storage.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkit.damage.StateDamage;
+import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -53,6 +56,15 @@ final class Database implements AutoCloseable {
     private final ByteBuffer valueBuffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private boolean isClosed;
 
+    /** Receives the damage while this is the database in use. */
+    private volatile @Nullable StateDamage reports;
+
+    private enum Access {
+        CREATE,
+        WRITE,
+        READ
+    }
+
     /** The content at one time, until it is released. */
     static final class Version {
         private final Snapshot snapshot;
@@ -77,39 +89,50 @@ final class Database implements AutoCloseable {
 
     /** Creates a database in an empty directory. */
     static Database create(Path directory, Tuning tuning) throws IOException {
-        return open(directory, tuning, true);
+        return open(directory, tuning, Access.CREATE);
     }
 
     /** Opens a database that must exist. */
     static Database open(Path directory, Tuning tuning) throws IOException {
-        if (!Files.exists(directory.resolve("CURRENT"))) {
-            throw new IOException(
-                    directory + " is damaged (it has no file CURRENT): give the server empty directories");
-        }
-        return open(directory, tuning, false);
+        return open(directory, tuning, Access.WRITE);
     }
 
-    private static Database open(Path directory, Tuning tuning, boolean isNew) throws IOException {
+    /** Opens a database without changing any of its files. */
+    static Database openToRead(Path directory, Tuning tuning) throws IOException {
+        return open(directory, tuning, Access.READ);
+    }
+
+    private static Database open(Path directory, Tuning tuning, Access access) throws IOException {
+        boolean isNew = access == Access.CREATE;
+        if (!isNew) {
+            Manifest.requireIntact(directory);
+        }
         try (Options plain = new Options()) {
             List<byte[]> names = isNew ? List.of() : RocksDB.listColumnFamilies(plain, directory.toString());
             if (names.isEmpty()) { // also if the files are damaged: opening them gives the reason
                 names = List.of(RocksDB.DEFAULT_COLUMN_FAMILY);
             }
             List<ColumnFamilyHandle> handles = new ArrayList<>();
-            RocksDB db = RocksDB.open(
-                    tuning.database().setCreateIfMissing(isNew),
-                    directory.toString(),
-                    names.stream()
-                            .map(name -> new ColumnFamilyDescriptor(name, tuning.family()))
-                            .toList(),
-                    handles);
+            List<ColumnFamilyDescriptor> described = names.stream()
+                    .map(name -> new ColumnFamilyDescriptor(name, tuning.family()))
+                    .toList();
+            DBOptions options = tuning.database().setCreateIfMissing(isNew);
+            RocksDB db = access == Access.READ
+                    ? RocksDB.openReadOnly(options, directory.toString(), described, handles)
+                    : RocksDB.open(options, directory.toString(), described, handles);
             Database database = new Database(directory, tuning, db);
             for (int i = 0; i < names.size(); i++) {
                 database.families.put(new String(names.get(i), UTF_8), handles.get(i));
             }
+            if (access != Access.READ) {
+                database.manifest().record();
+            }
             return database;
         } catch (RocksDBException e) {
-            throw new IOException(e.getMessage() + adviceFor(e), e);
+            if (isDamage(e)) {
+                throw StoreDirectory.damaged(directory, String.valueOf(e.getMessage()));
+            }
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -278,6 +301,16 @@ final class Database implements AutoCloseable {
             }
             return true;
         });
+        manifest().record();
+    }
+
+    Manifest manifest() {
+        RocksDB.LiveFiles live = read(null, () -> db.getLiveFiles(false));
+        String name = live.files.stream()
+                .filter(file -> file.contains("MANIFEST"))
+                .findFirst()
+                .orElseThrow();
+        return new Manifest(directory.resolve(name.replace("/", "")), live.manifestFileSize);
     }
 
     /** See {@link SmallTables}. Does nothing while the disk is nearly full. */
@@ -295,11 +328,29 @@ final class Database implements AutoCloseable {
     /**
      * Creates a directory with links to the table files, and copies of the few others.
      *
-     * @return the CRC32C of table files by name. One that a compaction has just written may be missing
+     * @return the CRC32C of table files by name. One that lasted only for a moment may be missing
      */
     Map<String, Integer> checkpoint(Path target) throws IOException {
-        Map<String, Integer> checksums = new HashMap<>();
+        Map<String, Integer> checksums = tableChecksums();
         change(() -> {
+            try (Checkpoint checkpoint = Checkpoint.create(db)) {
+                checkpoint.createCheckpoint(target.toString());
+            }
+            return true;
+        });
+        checksums.putAll(tableChecksums());
+        Optional<String> flaw = Manifest.in(target).flaw(); // a snapshot would give the copy a checksum that fits
+        if (flaw.isPresent()) {
+            StoreDirectory.discard(target);
+            throw damaged(flaw.get());
+        }
+        return checksums;
+    }
+
+    /** The CRC32C of the present table files, by name. */
+    Map<String, Integer> tableChecksums() {
+        Map<String, Integer> checksums = new HashMap<>();
+        return read(null, () -> {
             for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
                 byte[] checksum = table.fileChecksum();
                 if (checksum != null && checksum.length == Integer.BYTES) {
@@ -308,12 +359,8 @@ final class Database implements AutoCloseable {
                             ByteBuffer.wrap(checksum).getInt());
                 }
             }
-            try (Checkpoint checkpoint = Checkpoint.create(db)) {
-                checkpoint.createCheckpoint(target.toString());
-            }
-            return true;
+            return checksums;
         });
-        return checksums;
     }
 
     private <T extends @Nullable Object> T read(@Nullable Version version, Call<T> call) {
@@ -362,14 +409,25 @@ final class Database implements AutoCloseable {
     }
 
     private StorageException failure(String action, RocksDBException e) {
-        return new StorageException(
-                "the state in " + directory + " cannot be " + action + ": " + e.getMessage() + adviceFor(e), e);
+        return isDamage(e)
+                ? damaged(String.valueOf(e.getMessage()))
+                : new StorageException("the state in " + directory + " cannot be " + action + ": " + e.getMessage(), e);
     }
 
-    private static String adviceFor(RocksDBException e) {
+    private static boolean isDamage(RocksDBException e) {
         Status status = e.getStatus();
-        boolean isDamaged = status != null && status.getCode() == Status.Code.Corruption;
-        return isDamaged ? ". It is damaged: give the server empty directories" : "";
+        return status != null && status.getCode() == Status.Code.Corruption;
+    }
+
+    void reportTo(@Nullable StateDamage damage) {
+        reports = damage;
+    }
+
+    /** Reports damage, and returns the exception for it. */
+    DamagedStateException damaged(String how) {
+        StateDamage damage = reports;
+        DamagedStateException found = StoreDirectory.damaged(directory, how);
+        return damage == null ? found : damage.found(found);
     }
 
     /** Ends compactions, and makes a write fail that waits for them. Only closing may follow. */

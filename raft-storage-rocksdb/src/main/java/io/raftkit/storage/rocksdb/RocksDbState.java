@@ -6,6 +6,8 @@ import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateFiles;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -28,7 +30,7 @@ import java.time.Duration;
  * commit writes them on another thread. Damaged files cause a {@link StorageException}; any use after {@link #close}
  * causes an {@link IllegalStateException}.
  */
-public final class RocksDbState implements AutoCloseable {
+public final class RocksDbState implements Verifiable, AutoCloseable {
     private final Store store;
     private final RocksDbOptions options;
 
@@ -69,6 +71,23 @@ public final class RocksDbState implements AutoCloseable {
      */
     public ColumnFamily family(String name) {
         return new ColumnFamily(name, store);
+    }
+
+    /**
+     * Reads all files of a state that is not open, and changes none of them.
+     *
+     * @return its {@link #position}
+     * @throws io.raftkit.error.DamagedStateException if it is damaged
+     * @throws StorageException if the directory is in use or holds something else
+     */
+    public static Bytes verify(Path directory) throws IOException {
+        NativeLibrary.load();
+        return Store.verify(directory);
+    }
+
+    @Override
+    public Verifier verifier() {
+        return store.verifier();
     }
 
     /** See {@link DurableStateMachine#position}. */

@@ -2,6 +2,8 @@ package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -10,7 +12,7 @@ import java.time.Duration;
  * A state machine that keeps its state in a {@link RocksDbState}. Subclasses apply commands and answer queries.
  * Close it after the node.
  */
-public abstract class RocksDbStateMachine implements DurableStateMachine, AutoCloseable {
+public abstract class RocksDbStateMachine implements DurableStateMachine, Verifiable, AutoCloseable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -21,6 +23,11 @@ public abstract class RocksDbStateMachine implements DurableStateMachine, AutoCl
     /** The column families. */
     protected final RocksDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

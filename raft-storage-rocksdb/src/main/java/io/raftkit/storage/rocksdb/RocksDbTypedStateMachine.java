@@ -3,6 +3,8 @@ package io.raftkit.storage.rocksdb;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +18,8 @@ import java.time.Duration;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public abstract class RocksDbTypedStateMachine<C, Q, R> implements DurableTypedStateMachine<C, Q, R>, AutoCloseable {
+public abstract class RocksDbTypedStateMachine<C, Q, R>
+        implements DurableTypedStateMachine<C, Q, R>, Verifiable, AutoCloseable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -27,6 +30,11 @@ public abstract class RocksDbTypedStateMachine<C, Q, R> implements DurableTypedS
     /** The column families. */
     protected final RocksDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

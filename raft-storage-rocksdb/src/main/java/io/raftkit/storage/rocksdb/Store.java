@@ -1,8 +1,12 @@
 package io.raftkit.storage.rocksdb;
 
+import io.raftkit.damage.StateDamage;
+import io.raftkit.error.DamagedStateException;
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.DurableStateMachine.Commit;
+import io.raftkit.spi.Verifier;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -80,19 +85,58 @@ final class Store implements ColumnFamily.Source, Closeable {
         this.tuning = tuning;
         this.commitBytes = commitBytes;
         this.view = new AtomicReference<>(new View(List.of(open), database, null));
-        this.position = Objects.requireNonNullElse(database.get(OWN_FAMILY, POSITION.toByteArray(), null), Bytes.EMPTY);
+        this.position = positionIn(database);
         this.sizeBytes = database.sizeBytes();
     }
 
     static Store open(Path directory, RocksDbOptions options) throws IOException {
-        StoreDirectory files = StoreDirectory.open(directory);
+        StateDamage damage = new StateDamage(directory);
+        try {
+            return open(StoreDirectory.open(directory, damage), options);
+        } catch (DamagedStateException e) {
+            throw damage.found(e);
+        }
+    }
+
+    /** See {@link RocksDbState#verify}. */
+    static Bytes verify(Path directory) throws IOException {
+        DirectoryLock lock = StoreDirectory.lock(directory);
+        try (lock;
+                Tuning tuning = new Tuning(RocksDbOptions.defaults())) {
+            Optional<Path> current = StoreDirectory.currentIn(directory);
+            if (current.isEmpty()) {
+                return Bytes.EMPTY;
+            }
+            try (Database database = Database.openToRead(current.get(), tuning)) {
+                TableVerification.verifyTables(database);
+                return positionIn(database);
+            }
+        }
+    }
+
+    private static Bytes positionIn(Database database) {
+        return Objects.requireNonNullElse(database.get(OWN_FAMILY, POSITION.toByteArray(), null), Bytes.EMPTY);
+    }
+
+    private static Store open(StoreDirectory files, RocksDbOptions options) throws IOException {
+        StateDamage damage = files.damage();
         Tuning tuning = new Tuning(options);
         Database database = null;
         try {
             Path current = files.current().orElse(null);
+            if (current != null
+                    && Manifest.in(current).isDoubtful()
+                    && damage.setAside().isEmpty()) {
+                damage.keepAside(List.of(current)); // before RocksDB deletes the tables that it does not list
+            }
             database = current == null ? Database.create(files.newDatabase(), tuning) : Database.open(current, tuning);
-            files.publish(database.directory());
-            return new Store(files, tuning, database, options.commitBytes());
+            if (damage.damage().isEmpty()) { // otherwise it is a stand-in
+                files.publish(database.directory());
+            }
+            database.reportTo(damage);
+            Store store = new Store(files, tuning, database, options.commitBytes());
+            damage.opened(() -> new TableVerification(store.view().database()), store);
+            return store;
         } catch (IOException | RuntimeException e) {
             if (database != null) {
                 database.close();
@@ -132,6 +176,10 @@ final class Store implements ColumnFamily.Source, Closeable {
     Bytes position() {
         requireOpen();
         return position;
+    }
+
+    Verifier verifier() {
+        return files.damage();
     }
 
     long sizeBytes() {
@@ -318,6 +366,8 @@ final class Store implements ColumnFamily.Source, Closeable {
     }
 
     private void continueWith(Database next) {
+        view().database().reportTo(null);
+        next.reportTo(files.damage());
         dropped = open.number();
         written = dropped;
         flushed = dropped;
@@ -348,6 +398,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         synchronized (this) {
             Objects.requireNonNull(view.get()).database().close();
             replaced.forEach(Database::close);
+            files.discardIfStandIn(Objects.requireNonNull(view.get()).database().directory());
             tuning.close();
             files.close();
         }

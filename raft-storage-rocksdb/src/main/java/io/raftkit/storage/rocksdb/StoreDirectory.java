@@ -2,6 +2,8 @@ package io.raftkit.storage.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkit.damage.StateDamage;
+import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DirectoryLock;
@@ -27,6 +29,7 @@ import org.slf4j.LoggerFactory;
  *   current         the name of the database that has the last commit
  *   db-N/           a RocksDB. A restore fills the next one, and its first commit changes "current"
  *   checkpoint-N/   links to the files of a capture
+ *   damaged-N/      databases that were damaged, and are replaced
  * </pre>
  *
  * <p>Opening deletes all checkpoints, and all databases but the current one.
@@ -45,24 +48,32 @@ final class StoreDirectory implements Closeable {
 
     private final Path directory;
     private final DirectoryLock lock;
+    private final StateDamage damage;
     private @Nullable Path current;
     private long lastNumber;
 
-    private StoreDirectory(Path directory, DirectoryLock lock) {
+    /** The databases that cannot be opened, while a stand-in has their place: see {@link StateDamage}. */
+    private List<Path> unusable = List.of();
+
+    private StoreDirectory(Path directory, DirectoryLock lock, StateDamage damage) {
+        this.damage = damage;
         this.directory = directory;
         this.lock = lock;
     }
 
     /** Locks a directory, which is created if necessary, and deletes what a crash has left in it. */
-    static StoreDirectory open(Path directory) throws IOException {
+    static StoreDirectory open(Path directory, StateDamage damage) throws IOException {
         DurableFiles.createDirectories(directory);
         if (!Files.exists(directory.resolve(LOCK))) {
             refuseOtherContent(directory); // before a file is added to it
         }
-        StoreDirectory files =
-                new StoreDirectory(directory.toAbsolutePath(), DirectoryLock.take(directory.resolve(LOCK)));
+        StoreDirectory files = new StoreDirectory(directory.toAbsolutePath(), lock(directory), damage);
         try {
-            files.recover();
+            if (damage.takeRequestForStandIn()) {
+                files.leaveAsItIs();
+            } else {
+                files.recover();
+            }
             return files;
         } catch (IOException | RuntimeException e) {
             files.close();
@@ -76,6 +87,9 @@ final class StoreDirectory implements Closeable {
             return;
         }
         for (String name : names) {
+            if (name.startsWith("damage")) {
+                continue;
+            }
             boolean isEmptyDatabase = name.equals(FIRST)
                     && namesIn(directory.resolve(name)).stream().noneMatch(file -> file.endsWith(".sst"));
             if (!isEmptyDatabase && DATABASE_NAME.matcher(name).matches()) {
@@ -89,14 +103,45 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private void recover() throws IOException {
+    private void leaveAsItIs() throws IOException {
+        List<String> names = namesIn(directory).stream()
+                .filter(DATABASE_NAME.asMatchPredicate())
+                .toList();
+        unusable = names.stream().map(directory::resolve).toList();
+        // A file "current" whose database is missing must not come to name the stand-in.
+        lastNumber = Stream.concat(names.stream(), Stream.of(FIRST, nameOfCurrent(directory)))
+                .filter(DATABASE_NAME.asMatchPredicate())
+                .mapToLong(name -> Long.parseLong(name.substring(DATABASE.length())))
+                .max()
+                .orElseThrow();
+    }
+
+    private static String nameOfCurrent(Path directory) throws IOException {
+        Path file = directory.resolve(CURRENT);
+        return Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8).strip() : "";
+    }
+
+    /** The database with the last commit; empty if the state is new. Changes nothing. */
+    static Optional<Path> currentIn(Path directory) throws IOException {
         refuseOtherContent(directory);
-        String name = "";
-        if (Files.exists(directory.resolve(CURRENT))) {
-            name = new String(Files.readAllBytes(directory.resolve(CURRENT)), UTF_8).strip();
-            if (!DATABASE_NAME.matcher(name).matches() || !Files.isDirectory(directory.resolve(name))) {
-                throw damaged(directory, "the file '" + CURRENT + "' names no database in it");
-            }
+        if (!Files.exists(directory.resolve(CURRENT))) {
+            return Optional.empty();
+        }
+        String name = nameOfCurrent(directory);
+        if (!DATABASE_NAME.matcher(name).matches() || !Files.isDirectory(directory.resolve(name))) {
+            throw damaged(directory, "the file '" + CURRENT + "' names no database in it");
+        }
+        return Optional.of(directory.resolve(name));
+    }
+
+    /** Locks the directory of a state without opening it. */
+    static DirectoryLock lock(Path directory) throws IOException {
+        return DirectoryLock.take(directory.resolve(LOCK));
+    }
+
+    private void recover() throws IOException {
+        String name = nameOfCurrent(directory);
+        if (currentIn(directory).isPresent()) {
             DurableFiles.syncDirectory(directory); // a killed process may not have, and the other database is deleted
             current = directory.resolve(name);
             lastNumber = Long.parseLong(name.substring(DATABASE.length()));
@@ -110,9 +155,12 @@ final class StoreDirectory implements Closeable {
         }
     }
 
-    private static StorageException damaged(Path directory, String how) {
-        return new StorageException(
-                "the state in " + directory + " is damaged (" + how + "): give the server empty directories");
+    static DamagedStateException damaged(Path directory, String how) {
+        return new DamagedStateException("the state in " + directory + " is damaged (" + how + ")", null);
+    }
+
+    StateDamage damage() {
+        return damage;
     }
 
     /** The database with the last commit; empty if the state is new. */
@@ -135,8 +183,21 @@ final class StoreDirectory implements Closeable {
     /** Makes a database the current one, durably. */
     void publish(Path database) throws IOException {
         if (!database.equals(current)) {
+            if (damage.damage().isPresent()) {
+                damage.keepAside(current == null ? unusable : List.of(current));
+            }
             DurableFiles.write(directory.resolve(CURRENT), Bytes.utf8(database.getFileName() + "\n"));
             current = database;
+            unusable.forEach(StoreDirectory::discard);
+            unusable = List.of();
+            damage.mended();
+        }
+    }
+
+    /** A start that is refused leaves the directory as it was. */
+    void discardIfStandIn(Path closed) throws IOException {
+        if (current == null && !closed.equals(directory.resolve(nameOfCurrent(directory)))) {
+            discard(closed);
         }
     }
 

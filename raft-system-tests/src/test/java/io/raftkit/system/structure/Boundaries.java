@@ -58,51 +58,68 @@ public final class Boundaries {
      * checks session requests. Server and command line share backups and the data directory. Testkit and benchmarks
      * step the algorithm without a node. The starter leaves a bean alone that another node has.
      */
-    static final Map<String, Set<String>> SHARED = Map.of(
-            "raft-transport-netty",
-            Set.of("libraries.Library"),
-            "raft-storage-mapdb",
-            Set.of("libraries.Library", "store.SharedDisk", "store.SharedStore"),
-            "raft-snapshot",
-            Set.of("libraries.Library"),
-            "raft-client",
-            Set.of(
-                    "machines.Events",
-                    "session.SessionRequest",
-                    "transport.netty.wire.*",
-                    "transport.netty.tls.PlainText"),
-            "raft-server",
-            Set.of(
-                    "client.access.*",
-                    "client.admin.*",
-                    "client.backup.*",
-                    "transport.netty.tls.HttpsTrust",
-                    "transport.netty.tls.TlsSecurity",
-                    "transport.netty.wire.NettyLibrary"),
-            "raft-cli",
-            Set.of("client.admin.*", "client.backup.*", "server.setup.*", "transport.netty.tls.HttpsTrust"),
-            "raft-spring-boot-starter",
-            Set.of("runtime.state.UsedStateMachines"),
-            "raft-examples",
-            Set.of(
-                    "cli.Main",
-                    "cli.backup.RocksDbStates",
-                    "cli.cluster.BenchCommand",
-                    "cli.terminal.DurationConverter",
-                    "server.setup.BadInputException",
-                    "server.setup.ServerDirectory",
-                    "server.ui.LiveCluster",
-                    "server.ui.LiveServer"),
-            "raft-testkit",
-            Set.of(
-                    "consensus.CommandStamp",
-                    "consensus.Effect",
-                    "consensus.Input",
-                    "consensus.RaftCore",
-                    "consensus.RecoveredState",
-                    "session.SessionRequest"),
-            "raft-bench",
-            Set.of("consensus.Effect", "consensus.Input", "consensus.RaftCore", "consensus.RecoveredState"));
+    static final Map<String, Set<String>> SHARED = Map.ofEntries(
+            Map.entry("raft-transport-netty", Set.of("libraries.Library")),
+            Map.entry(
+                    "raft-storage-mapdb",
+                    Set.of(
+                            "damage.*",
+                            "libraries.Library",
+                            "store.MarkedLog",
+                            "store.SharedDisk",
+                            "store.SharedStore")),
+            Map.entry("raft-storage-rocksdb", Set.of("damage.*")),
+            Map.entry("raft-snapshot", Set.of("damage.*", "libraries.Library")),
+            Map.entry(
+                    "raft-client",
+                    Set.of(
+                            "machines.Events",
+                            "session.SessionRequest",
+                            "transport.netty.wire.*",
+                            "transport.netty.tls.PlainText")),
+            Map.entry(
+                    "raft-server",
+                    Set.of(
+                            "damage.*",
+                            "client.access.*",
+                            "client.admin.*",
+                            "client.backup.*",
+                            "transport.netty.tls.HttpsTrust",
+                            "transport.netty.tls.TlsSecurity",
+                            "transport.netty.wire.NettyLibrary")),
+            Map.entry(
+                    "raft-cli",
+                    Set.of(
+                            "client.admin.*",
+                            "client.backup.*",
+                            "damage.*",
+                            "runtime.StoreCheck",
+                            "server.setup.*",
+                            "transport.netty.tls.HttpsTrust")),
+            Map.entry("raft-spring-boot-starter", Set.of("runtime.state.UsedStateMachines")),
+            Map.entry(
+                    "raft-examples",
+                    Set.of(
+                            "cli.Main",
+                            "cli.backup.RocksDbStates",
+                            "cli.cluster.BenchCommand",
+                            "cli.terminal.DurationConverter",
+                            "server.setup.BadInputException",
+                            "server.setup.ServerDirectory",
+                            "server.ui.LiveCluster",
+                            "server.ui.LiveServer")),
+            Map.entry(
+                    "raft-testkit",
+                    Set.of(
+                            "consensus.CommandStamp",
+                            "consensus.Effect",
+                            "consensus.Input",
+                            "consensus.RaftCore",
+                            "consensus.RecoveredState",
+                            "session.SessionRequest")),
+            Map.entry(
+                    "raft-bench",
+                    Set.of("consensus.Effect", "consensus.Input", "consensus.RaftCore", "consensus.RecoveredState")));
 
     /** Users implement it to benchmark their adapters. It is no part of a library, or of the joined Javadoc. */
     private static final String ADAPTER_FACTORY = "io.raftkit.bench.AdapterFactory";

@@ -21,12 +21,13 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer ERROR = layer("error..", MODEL);
     static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
     static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
+    static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI);
     static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
     static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
-    static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, LIBRARIES);
+    static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SESSION, LIBRARIES);
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
-    static final Layer HOST = layer("host..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
+    static final Layer HOST = layer("host..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, RUNTIME);
     static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer API =
@@ -34,12 +35,12 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API, LIBRARIES);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
     static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, MACHINES, SESSION, API, CODEC, NETTY);
-    static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, STORE, TYPED, LIBRARIES);
-    static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, TYPED);
-    static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, LIBRARIES);
+    static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
+    static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, TYPED);
+    static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
-    static final Layer SERVER =
-            layer("server..", MODEL, ERROR, SPI, API, RECOVERY, MEMORY, NETTY, CLIENT, MAPDB, SNAPSHOT, METRICS);
+    static final Layer SERVER = layer(
+            "server..", MODEL, ERROR, SPI, DAMAGE, API, RECOVERY, MEMORY, NETTY, CLIENT, MAPDB, SNAPSHOT, METRICS);
     static final Layer COORDINATION =
             layer("coordination", SERVER, MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);
     static final Layer STARTER =
@@ -49,6 +50,7 @@ record Layer(String packages, List<Layer> mayUse) {
             MODEL,
             ERROR,
             SPI,
+            DAMAGE,
             RUNTIME,
             API,
             RECOVERY,
@@ -97,6 +99,7 @@ record Layer(String packages, List<Layer> mayUse) {
                 ERROR,
                 CONSENSUS,
                 SPI,
+                DAMAGE,
                 STORE,
                 MACHINES,
                 SESSION,

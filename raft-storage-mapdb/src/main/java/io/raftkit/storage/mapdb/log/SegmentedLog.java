@@ -11,6 +11,8 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NoSpaceException;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import io.raftkit.storage.mapdb.MapDbOptions;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
@@ -18,11 +20,16 @@ import io.raftkit.storage.mapdb.format.Batch;
 import io.raftkit.storage.mapdb.format.BatchBuilder;
 import io.raftkit.storage.mapdb.format.BatchEncoder;
 import io.raftkit.storage.mapdb.format.BatchFormat;
+import io.raftkit.storage.mapdb.format.BatchReader;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import io.raftkit.storage.mapdb.segment.ActiveSegment;
 import io.raftkit.storage.mapdb.segment.SegmentFile;
 import io.raftkit.storage.mapdb.segment.SegmentFiles;
+import io.raftkit.storage.mapdb.segment.SegmentVerifier;
+import io.raftkit.storage.mapdb.segment.SegmentWriter;
+import io.raftkit.store.MarkedLog;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.IntSupplier;
@@ -32,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the log to segments: {@link #sync} writes all changes since the previous sync as a single batch to the active
  * segment. A new segment is begun when the batch does not fit there.
  */
-public final class SegmentedLog implements BlockingLog {
+public final class SegmentedLog implements BlockingLog, MarkedLog, Verifiable {
     private static final long NONE = -1;
 
     private final StoreDirectory directory;
@@ -45,6 +52,7 @@ public final class SegmentedLog implements BlockingLog {
     private final RecoveredLog recovered;
     private final Segments segments;
     private final SkippedSegments skipped;
+    private final SegmentVerifier verifier;
     private final ActiveSegment active;
     private final BatchBuilder next;
 
@@ -73,7 +81,11 @@ public final class SegmentedLog implements BlockingLog {
         this.format = () -> context.featuresInUse().getAsInt() >= Levels.REVISED_RULES ? newest : 1;
         this.recovered = result.replay().finish();
         this.segments = result.replay().segments();
-        this.skipped = new SkippedSegments(segments, context);
+        this.verifier = new SegmentVerifier(directory, segments::files, (window, frame) -> {
+            BatchReader reader = new BatchReader(window, frame);
+            return at -> reader.at(at).map(BatchFormat.Link::length).orElse(0);
+        });
+        this.skipped = new SkippedSegments(segments, verifier, context);
         this.active = new ActiveSegment(ownership, files, result.end(), context.disk()::nanoTime);
         this.last = result.replay().last();
         this.hardState = result.replay().hardState();
@@ -239,7 +251,7 @@ public final class SegmentedLog implements BlockingLog {
         try {
             ownership.renew();
             files.useFormat(format.getAsInt());
-            if (!segments.removeOldest(obsoleteUpTo, directory, files)) {
+            if (!segments.removeOldest(obsoleteUpTo, directory, files, verifier)) {
                 obsoleteUpTo = NONE;
                 declareFormatIfPossible();
             }
@@ -305,11 +317,32 @@ public final class SegmentedLog implements BlockingLog {
     }
 
     @Override
+    public Verifier verifier() {
+        return verifier;
+    }
+
+    @Override
+    public boolean needsMark() {
+        return active.needsMark();
+    }
+
+    @Override
+    public void mark() throws IOException {
+        active.markIdle(emptyLength(), this::encodeEmpty);
+    }
+
+    private int emptyLength() {
+        return (int) BatchFormat.length(hardState, 0);
+    }
+
+    private ByteBuffer encodeEmpty(SegmentWriter writer) {
+        return BatchEncoder.encode(new Batch(last, false, hardState, List.of()), emptyLength(), writer);
+    }
+
+    @Override
     public void close() throws IOException {
         try {
-            int length = (int) BatchFormat.length(hardState, 0);
-            Batch empty = new Batch(last, false, hardState, List.of());
-            active.markLast(length, writer -> BatchEncoder.encode(empty, length, writer));
+            active.markLast(emptyLength(), this::encodeEmpty);
         } finally {
             files.closePrepared();
             segments.close();

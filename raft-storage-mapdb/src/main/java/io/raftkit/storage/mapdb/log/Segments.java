@@ -4,7 +4,9 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.format.Batch;
+import io.raftkit.storage.mapdb.segment.SegmentFile;
 import io.raftkit.storage.mapdb.segment.SegmentFiles;
+import io.raftkit.storage.mapdb.segment.SegmentVerifier;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,16 +119,21 @@ final class Segments {
      * before the next one is removed, so that a crash leaves no gap. Its file becomes a spare, unless it is still read
      * or may be damaged.
      */
-    boolean removeOldest(long index, StoreDirectory directory, SegmentFiles files) throws IOException {
+    boolean removeOldest(long index, StoreDirectory directory, SegmentFiles files, SegmentVerifier verifier)
+            throws IOException {
         boolean isSound = !hasLost();
         Segment oldest = retireOldest(index).orElse(null);
         if (oldest == null) {
             return false;
         }
-        if (!(isSound && oldest.file().keepAsSpare(files))) {
+        if (verifier.keepIfDamaged(oldest.file()) || !(isSound && oldest.file().keepAsSpare(files))) {
             oldest.file().delete(directory);
         }
         return true;
+    }
+
+    synchronized List<SegmentFile> files() {
+        return segments.stream().map(Segment::file).toList();
     }
 
     /** The highest format of the segments. */

@@ -4,6 +4,7 @@ import io.raftkit.error.DamagedLogException;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.storage.mapdb.files.RootCause;
+import io.raftkit.storage.mapdb.segment.SegmentVerifier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ final class SkippedSegments {
     private static final long REPORT_NANOS = 1_000_000_000L;
 
     private final Segments segments;
+    private final SegmentVerifier verifier;
     private final LogStore.Context context;
 
     /** The segment that the disk loop is scanning; null between segments. */
@@ -38,7 +40,8 @@ final class SkippedSegments {
         }
     }
 
-    SkippedSegments(Segments segments, LogStore.Context context) {
+    SkippedSegments(Segments segments, SegmentVerifier verifier, LogStore.Context context) {
+        this.verifier = verifier;
         this.segments = segments;
         this.context = context;
     }
@@ -94,15 +97,17 @@ final class SkippedSegments {
     }
 
     private void lose(Segment segment, RuntimeException cause) {
+        String description = cause instanceof DamagedLogException
+                ? String.valueOf(cause.getMessage())
+                : segment.file().path() + " cannot be read: " + RootCause.of(cause);
         if (segments.lose(segment)) {
+            verifier.found(segment.file(), description);
             LOG.error(
                     "{}/{}: {}. The state on disk contains these entries, so the node continues, and compacts its log."
                             + " Replace the disk if it has errors",
                     context.group(),
                     context.self(),
-                    cause instanceof DamagedLogException
-                            ? cause.getMessage()
-                            : segment.file().path() + " cannot be read: " + RootCause.of(cause));
+                    description);
         }
     }
 }

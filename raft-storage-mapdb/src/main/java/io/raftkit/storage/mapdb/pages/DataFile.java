@@ -1,6 +1,6 @@
 package io.raftkit.storage.mapdb.pages;
 
-import io.raftkit.error.StorageException;
+import io.raftkit.error.DamagedStateException;
 import io.raftkit.spi.PrivateFiles;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -115,9 +115,10 @@ final class DataFile implements Closeable {
     }
 
     /** The error for damage to {@code what}, which takes {@code length} bytes of this file. */
-    StorageException damaged(String what, long from, long length) {
-        return new StorageException("the state is damaged: " + what + " in " + path + ", bytes " + from + " to "
-                + (from + length - 1) + ". Give this server empty directories: its leader re-adds it");
+    DamagedStateException damaged(String what, long from, long length) {
+        return new DamagedStateException(
+                "the state is damaged: " + what + " in " + path + ", bytes " + from + " to " + (from + length - 1),
+                null);
     }
 
     private static void restore(boolean isInterrupted) {

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.pages;
 
+import io.raftkit.damage.StateDamage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -65,10 +66,10 @@ record Journal(int blocksBefore, int blocksAfter, Collection<Page> pages) {
     }
 
     /** Loads the pages, and repeats the commit in {@code journal} if a crash has interrupted it. */
-    static void recover(DataFile journal, PageFile file) throws IOException {
+    static void recover(DataFile journal, PageFile file, StateDamage damage) throws IOException {
         Journal last = read(journal);
         if (last == null && file.isHalfReplaced()) { // so the journal was complete, and is not a torn write
-            throw journal.damaged("the last commit", 0, Math.max(1, journal.size()));
+            throw damage.found(journal.damaged("the last commit", 0, Math.max(1, journal.size())));
         }
         file.load(last);
         if (last != null) {

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.pages;
 
+import io.raftkit.damage.StateDamage;
 import io.raftkit.error.StorageException;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -39,6 +40,7 @@ final class PageFile implements Closeable {
 
     private final DataFile pages;
     private final DataFile checksums;
+    private final StateDamage reports;
 
     /** Replaced when it grows, because other threads read it. */
     private volatile int[][] blocks = {};
@@ -46,7 +48,8 @@ final class PageFile implements Closeable {
     private int blocksOnDisk;
     private volatile @Nullable StorageException damage;
 
-    PageFile(Path directory) throws IOException {
+    PageFile(Path directory, StateDamage reports) throws IOException {
+        this.reports = reports;
         checksums = new DataFile(directory.resolve(CHECKSUMS));
         try {
             pages = new DataFile(directory.resolve(PAGES));
@@ -125,8 +128,35 @@ final class PageFile implements Closeable {
         return block.getInt(BLOCK_CHECKSUM_AT) == checksum(index, block, BLOCK_CHECKSUM_AT);
     }
 
-    private static StorageException damaged(DataFile file, long index, String what) {
-        return file.damaged(what, index * PAGE_BYTES, PAGE_BYTES);
+    private StorageException damaged(DataFile file, long index, String what) {
+        return reports.found(file.damaged(what, index * PAGE_BYTES, PAGE_BYTES));
+    }
+
+    /** Whether a page matches its checksum. Reports nothing, because a commit may be replacing both. */
+    boolean seemsIntact(long number, ByteBuffer buffer) {
+        int checksum = checksumOf(number);
+        try {
+            pages.read(number * PAGE_BYTES, buffer.clear());
+        } catch (IOException e) {
+            return false;
+        }
+        return checksum(number, buffer, PAGE_BYTES) == checksum;
+    }
+
+    /** Like {@link #seemsIntact}, for a block of the checksums on disk; 0 is their header. */
+    boolean blockSeemsIntact(int index) {
+        try {
+            return isIntact(index, block(index));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Throws if a block of the checksums is damaged. Not during a commit. */
+    void verifyBlock(int index) throws IOException {
+        if (!isIntact(index, block(index))) {
+            throw damaged(checksums, index, "block " + index + " of the checksums");
+        }
     }
 
     /** Includes the number, so that a page in the wrong place counts as damaged. */
@@ -169,7 +199,7 @@ final class PageFile implements Closeable {
         try {
             return read(number);
         } catch (StorageException e) {
-            damage = e;
+            damage = reports.isWatched() ? null : e; // a node that knows of it mends it, and serves until then
             throw e;
         }
     }

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.pages;
 
+import io.raftkit.damage.StateDamage;
 import io.raftkit.error.StorageException;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
@@ -40,7 +41,8 @@ public final class PageStore implements PageSource, Closeable {
     private final Path directory;
     private final int cachedPages;
     private final int pagesPerCommit;
-    private PageFile file;
+    private final StateDamage damage;
+    private volatile PageFile file;
     private DataFile journal;
     private PageCache cache;
 
@@ -72,8 +74,9 @@ public final class PageStore implements PageSource, Closeable {
         this.cachedPages = (int) (cacheBytes / PAGE_BYTES);
         this.cache = new PageCache(cachedPages);
         this.pagesPerCommit = (int) (commitBytes / PAGE_BYTES);
-        PreviousPages.recover(directory);
-        this.file = new PageFile(directory);
+        this.damage = new StateDamage(directory);
+        this.isIncomplete = PreviousPages.open(directory, damage);
+        this.file = new PageFile(directory, damage);
         this.journal = new DataFile(directory.resolve(Journal.NAME));
     }
 
@@ -93,7 +96,7 @@ public final class PageStore implements PageSource, Closeable {
             store = new PageStore(directory, lock, cacheBytes, commitBytes);
             FrozenPages.deleteRemains(directory);
             DurableFiles.syncDirectory(directory);
-            Journal.recover(store.journal, store.file);
+            Journal.recover(store.journal, store.file, store.damage);
             return store;
         } catch (IOException | RuntimeException e) {
             try (lock) {
@@ -119,7 +122,7 @@ public final class PageStore implements PageSource, Closeable {
             closeFiles();
             PreviousPages.setAside(directory, isIncomplete);
             isIncomplete = true;
-            file = new PageFile(directory);
+            file = new PageFile(directory, damage);
             journal = new DataFile(directory.resolve(Journal.NAME));
             DurableFiles.syncDirectory(directory);
         } catch (IOException e) {
@@ -128,6 +131,18 @@ public final class PageStore implements PageSource, Closeable {
         cache = new PageCache(cachedPages);
         changed = new ArrayList<>();
         unspilled = 0;
+    }
+
+    public StateDamage damage() {
+        return damage;
+    }
+
+    PageFile file() {
+        return file;
+    }
+
+    synchronized boolean isCommitting() {
+        return committing != null;
     }
 
     /** Whether there is no commit. */
@@ -385,7 +400,7 @@ public final class PageStore implements PageSource, Closeable {
             file.replace(pages);
             Journal.clear(journal);
             if (isIncomplete) {
-                PreviousPages.complete(directory);
+                PreviousPages.complete(directory, damage);
                 isIncomplete = false;
             }
         } catch (IOException e) {
@@ -490,6 +505,10 @@ public final class PageStore implements PageSource, Closeable {
         failure = new StorageException("it is closed");
         try (lock) {
             closeFiles();
+            if (isIncomplete && damage.damage().isPresent()) {
+                isIncomplete = false;
+                PreviousPages.recover(directory); // the operator finds the files under their names
+            }
         }
     }
 }

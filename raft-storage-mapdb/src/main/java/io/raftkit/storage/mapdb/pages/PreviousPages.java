@@ -1,11 +1,14 @@
 package io.raftkit.storage.mapdb.pages;
 
+import io.raftkit.damage.StateDamage;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Keeps the files of the last commit under other names while the pages are being replaced, so that a crash returns to
@@ -16,6 +19,10 @@ final class PreviousPages {
 
     /** Exists while the pages are being replaced by others: after a crash, they are incomplete. */
     private static final String INCOMPLETE = "incomplete";
+
+    /** The journal is kept only with files that cannot be opened, which may need it. */
+    private static final List<String> ALL =
+            Stream.concat(PageFile.NAMES.stream(), Stream.of(Journal.NAME)).toList();
 
     private PreviousPages() {}
 
@@ -43,10 +50,26 @@ final class PreviousPages {
     }
 
     /** Declares that the new files have a commit. */
-    static void complete(Path directory) throws IOException {
+    static void complete(Path directory, StateDamage damage) throws IOException {
+        if (damage.damage().isPresent()) {
+            damage.keepAside(
+                    ALL.stream().map(name -> directory.resolve(name + SUFFIX)).toList());
+        }
         Files.delete(directory.resolve(INCOMPLETE));
         DurableFiles.syncDirectory(directory);
         settle(directory);
+        damage.mended();
+    }
+
+    /** Recovers, and returns whether it has made room for a stand-in: see {@link StateDamage}. */
+    static boolean open(Path directory, StateDamage damage) throws IOException {
+        recover(directory);
+        boolean standsIn = damage.takeRequestForStandIn();
+        if (standsIn) {
+            DurableFiles.rename(directory.resolve(Journal.NAME), directory.resolve(Journal.NAME + SUFFIX));
+            setAside(directory, false);
+        }
+        return standsIn;
     }
 
     /** Returns to the last commit if a crash has left incomplete files. */
@@ -60,7 +83,7 @@ final class PreviousPages {
 
     /** Brings back each file that has no successor, and deletes the others. */
     private static void settle(Path directory) throws IOException {
-        for (String name : PageFile.NAMES) {
+        for (String name : ALL) {
             Path previous = directory.resolve(name + SUFFIX);
             if (!Files.exists(previous)) {
                 continue;

@@ -24,6 +24,9 @@ public final class ActiveSegment {
     /** Whether {@link #markLast} has a batch to mark, and may write. */
     private boolean isMarkDue;
 
+    /** Whether {@link #markIdle} has a batch to mark, also one that recovery has found. */
+    private boolean isUnmarked;
+
     /** Continues a recovered log. */
     public ActiveSegment(Ownership ownership, SegmentFiles files, SegmentRecovery.End end, LongSupplier nanoTime) {
         this.directory = ownership.directory();
@@ -31,6 +34,8 @@ public final class ActiveSegment {
         this.files = files;
         this.file = end.segment();
         this.writer = new SegmentWriter(file.frame(), file.volume(), end.tail(), end.last(), nanoTime);
+        this.isUnmarked = end.lastBatchAt() > 0 && end.marked() < end.last().sequence();
+        file.durableTo(end.tail());
     }
 
     /** Completes the creation of a log, if it is new, with a first segment whose header has this content. */
@@ -101,6 +106,7 @@ public final class ActiveSegment {
             throw e;
         }
         file = new SegmentFile(directory.segment(next.number()), next, created.volume());
+        isUnmarked = false; // the seal proves it
         return file;
     }
 
@@ -112,6 +118,8 @@ public final class ActiveSegment {
         writer.write(encoder.apply(writer));
         lastLength = (int) (writer.tail() - at);
         isMarkDue = true;
+        isUnmarked = true;
+        file.durableTo(writer.tail());
         return Math.toIntExact(at);
     }
 
@@ -164,5 +172,28 @@ public final class ActiveSegment {
                 file.volume().sync();
             }
         }
+    }
+
+    /** See {@link io.raftkit.store.MarkedLog#needsMark}. */
+    public boolean needsMark() {
+        return isUnmarked;
+    }
+
+    /** Like {@link #markLast}, for a log that stays open. Only format 1 takes space for that, and none that is reserved. */
+    public void markIdle(int length, Function<SegmentWriter, ByteBuffer> empty) throws IOException {
+        if (!isUnmarked || !files.canOverwrite(length, false)) {
+            return;
+        }
+        if (file.frame().kind() != SegmentKind.ORIGINAL) {
+            boolean wasMarkDue = isMarkDue;
+            isMarkDue = false; // nothing is written after a failure
+            ownership.renew();
+            writer.mark();
+            file.volume().sync();
+            isMarkDue = wasMarkDue;
+        } else if (length <= room(true)) {
+            write(empty);
+        }
+        isUnmarked = false;
     }
 }

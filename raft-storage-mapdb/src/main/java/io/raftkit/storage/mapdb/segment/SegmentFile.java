@@ -22,6 +22,7 @@ public final class SegmentFile {
     private Volume volume;
 
     private volatile boolean retired;
+    private volatile long durableEnd;
 
     SegmentFile(Path path, SegmentFrame frame, Volume volume) {
         this.path = path;
@@ -55,6 +56,20 @@ public final class SegmentFile {
     /** Keeps the volume open until {@link #release}. */
     public void acquire() {
         users.incrementAndGet();
+    }
+
+    /** Like {@link #acquire}, without a lock of the log; returns false if the volume is closed. */
+    boolean tryToAcquire() {
+        return users.getAndUpdate(count -> count > 0 ? count + 1 : count) > 0;
+    }
+
+    /** The batches before this offset are durable. Known only for a segment that this process writes; otherwise 0. */
+    long durableEnd() {
+        return durableEnd;
+    }
+
+    void durableTo(long offset) {
+        durableEnd = offset;
     }
 
     public void release() {

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.spi.SharedLog;
+import io.raftkit.spi.Verifier;
 import io.raftkit.storage.mapdb.MapDbOptions;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.files.StoreDirectory;
@@ -207,6 +208,21 @@ public final class SharedSegmentLog implements SharedDisk {
             }
             throw e;
         }
+    }
+
+    @Override
+    public boolean needsMark() {
+        return writer.active().needsMark();
+    }
+
+    @Override
+    public void mark() throws IOException {
+        writer.markIdle();
+    }
+
+    @Override
+    public Verifier verifier() {
+        return writer.verifier();
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The segments of a shared log, oldest first, and the live bytes in each: those that must be written again before it
- * can be deleted. Readers may call {@link #file} on any thread; all other calls come one at a time.
+ * can be deleted. Readers may call {@link #file} and {@link #files} on any thread; other calls come one at a time.
  */
 final class SharedSegments {
     private static final class Counted {
@@ -45,6 +45,10 @@ final class SharedSegments {
 
     SegmentFile file(long number) {
         return get(number).file;
+    }
+
+    List<SegmentFile> files() {
+        return segments.stream().map(counted -> counted.file).toList();
     }
 
     private Counted get(long number) {

@@ -4,11 +4,15 @@ import io.raftkit.model.Bytes;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.segment.ActiveSegment;
+import io.raftkit.storage.mapdb.segment.Place;
 import io.raftkit.storage.mapdb.segment.SegmentFile;
 import io.raftkit.storage.mapdb.segment.SegmentFiles;
 import io.raftkit.storage.mapdb.segment.SegmentFrame;
 import io.raftkit.storage.mapdb.segment.SegmentKind;
+import io.raftkit.storage.mapdb.segment.SegmentVerifier;
+import io.raftkit.storage.mapdb.segment.SegmentWriter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +28,7 @@ final class SharedWriter {
     private final ActiveSegment active;
     private final Replicas replicas;
     private final SharedSegments segments;
+    private final SegmentVerifier verifier;
     private final long segmentBytes;
 
     /** Whether there was neither a file nor space for another segment, when that was last checked. */
@@ -39,6 +44,10 @@ final class SharedWriter {
         this.active = active;
         this.replicas = replicas;
         this.segments = replicas.segments();
+        this.verifier = new SegmentVerifier(ownership.directory(), segments::files, (window, frame) -> at -> {
+            SharedBatch batch = SharedBatch.read(window, new Place(frame.checksum(), at));
+            return batch == null ? 0 : batch.length();
+        });
         this.segmentBytes = segmentBytes;
         this.isLastSegment = files.availableSegments() < 1;
         files.useFormat(FORMAT);
@@ -153,7 +162,7 @@ final class SharedWriter {
         change(() -> {
             ownership.renew();
             SegmentFile oldest = segments.retireOldest();
-            if (!(wantsSpare && oldest.keepAsSpare(files))) {
+            if (verifier.keepIfDamaged(oldest) || !(wantsSpare && oldest.keepAsSpare(files))) {
                 oldest.delete(ownership.directory());
             }
             isLastSegment = files.availableSegments() < 1;
@@ -177,14 +186,25 @@ final class SharedWriter {
         }
     }
 
+    SegmentVerifier verifier() {
+        return verifier;
+    }
+
+    /** See {@link ActiveSegment#markIdle}. */
+    void markIdle() throws IOException {
+        change(() -> active.markIdle(SharedBatch.FRAME_BYTES, this::encodeEmpty));
+    }
+
+    private ByteBuffer encodeEmpty(SegmentWriter writer) {
+        return SharedBatch.encode(List.of(), replicas.all().size(), SharedBatch.FRAME_BYTES, writer);
+    }
+
     /** Saves compactions if there is room, marks the last batch, and releases all files. */
     void close() throws IOException {
         try {
             if (failure == null) {
                 saveCompactions();
-                int count = replicas.all().size();
-                int length = SharedBatch.FRAME_BYTES;
-                active.markLast(length, writer -> SharedBatch.encode(List.of(), count, length, writer));
+                active.markLast(SharedBatch.FRAME_BYTES, this::encodeEmpty);
             }
         } finally {
             files.closePrepared();

@@ -1,0 +1,135 @@
+package io.raftkit.damage;
+
+import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.PrivateFiles;
+import io.raftkit.spi.Verifier;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The damage that a store has found in its directory, and the files that it has set aside there. Thread-safe. */
+public abstract class DamageRecord implements Verifier {
+    /** Files that are set aside are never deleted, so a directory is mended only so often. */
+    public static final int MAX_SET_ASIDE = 5;
+
+    private static final Logger LOG = LoggerFactory.getLogger(DamageRecord.class);
+    private static final String PREFIX = "damaged-";
+
+    protected final Path directory;
+    private final AtomicReference<@Nullable String> damage = new AtomicReference<>();
+    private volatile @Nullable Runnable watcher;
+
+    protected DamageRecord(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Reports damage, and returns true, unless there is some already. */
+    public final boolean report(String description) {
+        boolean isFirst = damage.compareAndSet(null, description);
+        Runnable task = watcher;
+        if (isFirst && task != null) {
+            task.run();
+        }
+        return isFirst;
+    }
+
+    /** The damaged files are no longer in use. */
+    public void mended() {
+        damage.set(null);
+    }
+
+    @Override
+    public final Optional<String> damage() {
+        return Optional.ofNullable(damage.get());
+    }
+
+    @Override
+    public final void onDamage(Runnable task) {
+        watcher = task;
+    }
+
+    /** Whether a node uses the store, and mends its damage. */
+    public final boolean isWatched() {
+        return watcher != null;
+    }
+
+    @Override
+    public final List<Path> setAside() throws IOException {
+        return setAsideIn(directory);
+    }
+
+    /** The directories with damaged files in the directory of a store, which may be missing. */
+    public static List<Path> setAsideIn(Path directory) throws IOException {
+        return entriesOf(directory).stream()
+                .filter(entry -> String.valueOf(entry.getFileName()).startsWith(PREFIX))
+                .toList();
+    }
+
+    private static List<Path> entriesOf(Path directory) throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.sorted().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+    }
+
+    /**
+     * Keeps files and directories in a new directory {@code damaged-N}, durably, before the store deletes or replaces
+     * them. They are linked if possible, and not moved, so that a crash leaves the store as it was.
+     *
+     * @throws IOException also if there are {@link #MAX_SET_ASIDE} such directories
+     */
+    public final void keepAside(Collection<Path> files) throws IOException {
+        List<Path> earlier = setAside();
+        if (earlier.size() >= MAX_SET_ASIDE) {
+            throw new IOException("files in " + directory + " were damaged " + earlier.size() + " times before:"
+                    + " replace the disk, or remove the directories " + PREFIX + "* there");
+        }
+        Path aside = directory.resolve(PREFIX + 1);
+        for (int number = 2; earlier.contains(aside); number++) {
+            aside = directory.resolve(PREFIX + number);
+        }
+        linkInto(aside, files);
+        LOG.warn("Damaged files are set aside in {}", aside);
+    }
+
+    private static void linkInto(Path target, Collection<Path> files) throws IOException {
+        DurableFiles.createDirectories(target);
+        for (Path file : files) {
+            Path kept = target.resolve(String.valueOf(file.getFileName()));
+            if (Files.isDirectory(file)) {
+                linkInto(kept, entriesOf(file));
+            } else {
+                linkOrCopy(file, kept);
+            }
+        }
+        DurableFiles.syncDirectory(target);
+    }
+
+    private static void linkOrCopy(Path file, Path kept) throws IOException {
+        try {
+            Files.createLink(kept, file);
+        } catch (FileSystemException | UnsupportedOperationException e) {
+            if (Files.exists(file)) { // the damage may be that it is missing
+                try (FileChannel copy =
+                        PrivateFiles.open(kept, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                    Files.copy(file, Channels.newOutputStream(copy));
+                    copy.force(true);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.raftkit.damage;
+
+import io.raftkit.error.DamagedStateException;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The damage of a state on disk. A start does not read a whole state, so a note in its directory makes the next one do
+ * that.
+ *
+ * <p>A state that cannot be opened has no state machine that could restore a snapshot. {@link #open} then asks the store
+ * for a stand-in: an empty state that reports the damage, and leaves the files as they are until it is restored. The
+ * request is a file, because the application's code opens the store.
+ */
+public final class StateDamage extends DamageRecord {
+    private static final Logger LOG = LoggerFactory.getLogger(StateDamage.class);
+    private static final String NOTE = "damage.txt";
+    private static final String REQUEST = "stand-in.txt";
+
+    private volatile Verifier passes = Verifier.NONE;
+    private volatile Closeable store = () -> {};
+
+    public StateDamage(Path directory) {
+        super(directory);
+    }
+
+    /** Connects the store, once it is open, and verifies it if an earlier node has found damage. */
+    public void opened(Verifier ofStore, Closeable opened) throws IOException {
+        passes = ofStore;
+        store = opened;
+        if (damage().isEmpty() && Files.exists(directory.resolve(NOTE)) && verify().isEmpty()) {
+            mended();
+        }
+    }
+
+    @Override
+    public Pass begin() throws IOException {
+        Pass pass = passes.begin();
+        return () -> damage().isPresent() ? -1 : pass.next();
+    }
+
+    /** Reports damage, and returns the exception for the read that has found it. */
+    public DamagedStateException found(DamagedStateException damage) {
+        String description = String.valueOf(damage.getMessage());
+        if (isWatched() && damage().isEmpty()) { // first: the node may mend it at once
+            try {
+                DurableFiles.write(directory.resolve(NOTE), Bytes.utf8(description + "\n"));
+            } catch (IOException e) {
+                LOG.debug("cannot note the damage in {}: the next node finds it in the background", directory, e);
+            }
+        }
+        report(description);
+        return damage instanceof Found ? damage : new Found(this, description, damage.getCause());
+    }
+
+    @Override
+    public void mended() {
+        try {
+            DurableFiles.delete(directory.resolve(NOTE));
+        } catch (IOException e) {
+            LOG.debug("cannot delete the note in {}: the next start verifies the state", directory, e);
+        }
+        super.mended();
+    }
+
+    /** The damage that the node of a state has found, and not mended yet. Needs no lock. */
+    public static Optional<String> notedIn(Path directory) throws IOException {
+        return textOf(directory.resolve(NOTE));
+    }
+
+    private static Optional<String> textOf(Path file) throws IOException {
+        return Files.exists(file)
+                ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip())
+                : Optional.empty();
+    }
+
+    /** Whether the store must open a stand-in. It asks once, before it reads its files. */
+    public boolean takeRequestForStandIn() throws IOException {
+        Optional<String> description = textOf(directory.resolve(REQUEST));
+        if (description.isPresent()) {
+            DurableFiles.delete(directory.resolve(REQUEST));
+            report(description.get());
+        }
+        return description.isPresent();
+    }
+
+    /** Opens the state machine of a node; with a stand-in, if its state is too damaged for that. */
+    public static StateMachine open(Supplier<? extends StateMachine> opener) {
+        try {
+            return opener.get();
+        } catch (Found damage) {
+            Path request = damage.of.directory.resolve(REQUEST);
+            Closeable withdrawal = () -> Files.deleteIfExists(request);
+            try (withdrawal) {
+                damage.of.store.close(); // the application's constructor may have failed after it opened the store
+                DurableFiles.write(request, Bytes.utf8(String.valueOf(damage.getMessage())));
+                StateMachine standIn = opener.get();
+                if (verifierOf(standIn).damage().isPresent()) {
+                    return standIn;
+                }
+                if (standIn instanceof AutoCloseable closeable) { // the node would take it for a new state
+                    closeable.close();
+                }
+            } catch (Exception e) {
+                damage.addSuppressed(e);
+            }
+            throw damage;
+        }
+    }
+
+    /** The verifier of a state machine, or of one that it wraps: only one of them can have files. */
+    public static Verifier verifierOf(Object machine) {
+        if (machine instanceof Verifiable || !(machine instanceof StateMachine wrapper)) {
+            return Verifiable.of(machine);
+        }
+        return wrapper.wrappedStateMachines().stream()
+                .map(StateDamage::verifierOf)
+                .filter(verifier -> !verifier.equals(Verifier.NONE))
+                .findFirst()
+                .orElse(Verifier.NONE);
+    }
+
+    /** Leads {@link #open} to the store. */
+    private static final class Found extends DamagedStateException {
+        private static final long serialVersionUID = 1;
+
+        private final transient StateDamage of;
+
+        Found(StateDamage of, String message, @Nullable Throwable cause) {
+            super(message, cause);
+            this.of = of;
+        }
+    }
+}

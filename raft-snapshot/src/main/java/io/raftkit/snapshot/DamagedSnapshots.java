@@ -1,0 +1,124 @@
+package io.raftkit.snapshot;
+
+import io.raftkit.damage.DamageRecord;
+import io.raftkit.model.Snapshot;
+import io.raftkit.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The snapshots of a store that were found damaged. They stay in place until there is a new one, because a start that is
+ * refused changes no file, and one that waits for a peer's snapshot needs their header.
+ */
+final class DamagedSnapshots extends DamageRecord {
+    private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
+
+    private final SnapshotStore store;
+    private final SnapshotFiles files;
+    private final Set<Path> damaged = ConcurrentHashMap.newKeySet();
+
+    DamagedSnapshots(SnapshotStore store, SnapshotFiles files) {
+        super(files.directory());
+        this.store = store;
+        this.files = files;
+    }
+
+    boolean contains(Path file) {
+        return damaged.contains(file);
+    }
+
+    /** A stream may still read a file that was deleted. */
+    synchronized void add(Path file, DamagedSnapshotException damage) {
+        if (Files.exists(file) && damaged.add(file)) {
+            LOG.warn("Ignoring a snapshot: {}", damage.getMessage());
+            report(String.valueOf(damage.getMessage()));
+        }
+    }
+
+    /** The file is deleted or replaced. */
+    synchronized void remove(Path file) {
+        if (damaged.remove(file) && damaged.isEmpty()) {
+            mended();
+        }
+    }
+
+    /**
+     * Reads a new snapshot that is to mend damage. If it links the same damaged file, or the disk keeps failing, it is
+     * not committed: otherwise each attempt would report success, and leave another damaged snapshot.
+     */
+    void verifyReplacement(Path temporary) throws IOException {
+        if (isWatched() && damage().isPresent()) {
+            SnapshotArchive.verify(temporary, read -> {});
+        }
+    }
+
+    /**
+     * Keeps the damaged snapshots of a node aside with their linked files, and returns those that may be deleted now. A
+     * store that no node uses has no way to report them, and deletes them in their turn.
+     */
+    List<Path> keepAllAside() throws IOException {
+        List<Path> found = isWatched() ? List.copyOf(damaged) : List.of();
+        List<Path> kept = new ArrayList<>(found.stream().filter(Files::exists).toList());
+        if (!kept.isEmpty()) {
+            files.linked().forEach((linked, file) -> {
+                if (found.contains(file)) {
+                    kept.add(linked);
+                }
+            });
+            keepAside(kept);
+        }
+        return found;
+    }
+
+    @Override
+    public Pass begin() throws IOException {
+        return new Reading(new ArrayDeque<>(store.list()));
+    }
+
+    /** The store's own streams report the damage. */
+    private final class Reading implements Pass {
+        private final Deque<Snapshot> left;
+        private @Nullable InputStream state;
+
+        Reading(Deque<Snapshot> left) {
+            this.left = left;
+        }
+
+        @Override
+        public long next() throws IOException {
+            if (left.isEmpty()) {
+                return -1;
+            }
+            Snapshot snapshot = left.getFirst();
+            int count = 0;
+            try {
+                InputStream open = state == null ? store.open(snapshot) : state;
+                state = open;
+                byte[] piece = new byte[(int) Math.min(PIECE_BYTES, snapshot.sizeBytes() + 1)];
+                count = open.readNBytes(piece, 0, piece.length);
+                if (count == piece.length && Files.exists(files.of(snapshot.lastIncluded()))) {
+                    return count;
+                }
+                open.close(); // also if it was deleted, because the stream keeps its space
+            } catch (IOException e) {
+                if (store.list().contains(snapshot)) {
+                    throw e;
+                }
+            }
+            state = null;
+            left.removeFirst();
+            return count;
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.raftkit.storage.mapdb.segment;
+
+import io.raftkit.damage.DamageRecord;
+import io.raftkit.error.DamagedLogException;
+import io.raftkit.model.CorruptRecordException;
+import io.raftkit.storage.mapdb.files.StoreDirectory;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds damage in an open log, for which the next start would refuse it. It ends when those segments are compacted. */
+public final class SegmentVerifier extends DamageRecord {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentVerifier.class);
+
+    private final Supplier<List<SegmentFile>> segments;
+    private final Batches batches;
+
+    /** Guarded by this. */
+    private final Set<SegmentFile> damaged = new HashSet<>();
+
+    /** The format of batches. */
+    public interface Batches {
+        /** Gives the length of the intact batch at an offset; 0 if there is none. */
+        LongUnaryOperator lengthsIn(Window window, SegmentFrame frame);
+    }
+
+    /** Calls {@code segments}, which lists the oldest first, on any thread. */
+    public SegmentVerifier(StoreDirectory directory, Supplier<List<SegmentFile>> segments, Batches batches) {
+        super(directory.path());
+        this.segments = segments;
+        this.batches = batches;
+    }
+
+    /** Reports damage in a segment, unless that has left the log. */
+    public synchronized void found(SegmentFile file, String description) {
+        if (!file.isRetired()) {
+            damaged.add(file);
+            report(description);
+        }
+    }
+
+    /** Sets a retired segment aside if it is damaged, and returns whether it is: its file must not be reused then. */
+    public synchronized boolean keepIfDamaged(SegmentFile retired) {
+        if (!damaged.remove(retired)) {
+            return false;
+        }
+        try {
+            keepAside(List.of(retired.path()));
+        } catch (IOException e) { // a snapshot or the state has its entries, and the log must not stop for a copy
+            LOG.warn("{} is damaged and compacted, and cannot be set aside: {}", retired.path(), e.getMessage());
+        }
+        mended();
+        damaged.forEach(other -> report(other.path() + " is damaged"));
+        return true;
+    }
+
+    @Override
+    public Pass begin() {
+        return new Reading(segments.get());
+    }
+
+    private final class Reading implements Pass {
+        private final List<SegmentFile> files;
+        private int current;
+        private long offset = SegmentFrame.HEADER_BYTES;
+        private long count;
+
+        Reading(List<SegmentFile> files) {
+            this.files = files;
+        }
+
+        @Override
+        public long next() {
+            if (current == files.size()) {
+                return -1;
+            }
+            SegmentFile file = files.get(current);
+            long begin = offset;
+            boolean hasMore = false;
+            if (file.tryToAcquire()) {
+                try {
+                    hasMore = readPiece(
+                            file,
+                            current + 1 < files.size()
+                                    ? files.get(current + 1).frame().chain()
+                                    : null);
+                } catch (DamagedLogException e) {
+                    found(file, String.valueOf(e.getMessage()));
+                } finally {
+                    file.release();
+                }
+            }
+            long read = offset - begin;
+            if (!hasMore) {
+                current++;
+                offset = SegmentFrame.HEADER_BYTES;
+                count = 0;
+            }
+            return read;
+        }
+
+        /** Returns whether the segment has more. Its {@code last} batch is known only if it is sealed. */
+        private boolean readPiece(SegmentFile file, @Nullable Chain last) {
+            SegmentFrame frame = file.frame();
+            long end = last == null ? file.durableEnd() : frame.batchesEnd();
+            LongUnaryOperator lengths = batches.lengthsIn(Window.passing(file.volume(), end), frame);
+            long pause = offset + Window.BYTES - Window.BYTES / 8; // mostly within one load of the window
+            while (last == null ? offset < end : frame.chain().sequence() + count < last.sequence()) {
+                if (offset >= pause) {
+                    return true;
+                }
+                long length = lengths.applyAsLong(offset);
+                if (length == 0) {
+                    throw file.damage(offset, "a durable batch cannot be read");
+                }
+                offset += length;
+                count++;
+            }
+            if (last != null && !Seal.isIntact(file.volume(), frame, last)) {
+                throw file.damage(frame.sealAt(), Seal.MISSING);
+            }
+            checkHeader(file);
+            return false;
+        }
+
+        private static void checkHeader(SegmentFile file) {
+            byte[] header = new byte[SegmentFrame.HEADER_BYTES];
+            file.volume().getData(0, header, 0, header.length);
+            try {
+                SegmentFrame.decode(header);
+            } catch (CorruptRecordException e) {
+                throw file.damage(0, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+}
