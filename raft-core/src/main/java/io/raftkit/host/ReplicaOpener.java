@@ -1,5 +1,6 @@
 package io.raftkit.host;
 
+import io.raftkit.damage.StateDamage;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.HardState;
@@ -117,7 +118,8 @@ final class ReplicaOpener {
         Deque<AutoCloseable> opened = new ArrayDeque<>();
         NodeRuntime node;
         try {
-            StateMachine machine = open(plan.stateMachine(), () -> directory().state(group, incarnation));
+            StateMachine machine = StateDamage.open(
+                    () -> open(plan.stateMachine(), () -> directory().state(group, incarnation)));
             AutoCloseable owned =
                     plan.stateMachine() instanceof GroupPlan.InDirectory && machine instanceof AutoCloseable closeable
                             ? closeable

@@ -19,15 +19,18 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.StartingPoint;
 import io.raftkit.runtime.StoreCheck;
-import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.Verifier;
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +64,8 @@ public final class Survivor implements AutoCloseable {
     private final List<Effect> unfinished;
 
     private final Evidence evidence;
+    private final StartingPoint start;
+    private final Verifier ofState;
 
     private Survivor(
             GroupId group, NodeId self, LogStore log, SnapshotStore snapshots, @Nullable ApplicationState onDisk) {
@@ -72,7 +77,9 @@ public final class Survivor implements AutoCloseable {
             long stateIndex = StoreCheck.indexOfOwn(position, group, self);
             RecoveredLog recovered = offline.recover(group, self, stateIndex);
             Snapshot latest = new StoreCheck(self, log, recovered, position).latestOfOwn(snapshots, group);
-            Snapshot snapshot = onDisk == null ? latest : ReplicatedState.beginning(onDisk, recovered, latest);
+            start = StartingPoint.of(onDisk, recovered, snapshots, latest);
+            ofState = onDisk == null ? Verifier.NONE : onDisk.verifier();
+            Snapshot snapshot = start.snapshot();
             RecoveredState state = new RecoveredState(recovered, snapshot, List.of(), null);
             RaftCore core = RaftCore.recover(self, RaftConfig.DEFAULTS, state, () -> 0, 0);
             unfinished = core.step(new Input.Tick(), new ClockReading(0, 0));
@@ -119,14 +126,27 @@ public final class Survivor implements AutoCloseable {
     }
 
     /**
+     * Damage that this server cannot mend without another member; prefer a survivor that has none. Reads the whole state
+     * on disk. Only stores that are {@link io.raftkit.spi.Verifiable} show damage.
+     */
+    public Optional<String> damage() {
+        try {
+            return start.damage() == null ? ofState.verify() : Optional.of(start.damage());
+        } catch (IOException e) {
+            return Optional.of("its state cannot be read: " + e);
+        }
+    }
+
+    /**
      * Begins a new cluster with a random id, whose only member is this server. After a crash, this has happened
      * completely or not at all.
      *
      * @param address the address on which the server will listen
      * @return the configuration of the new cluster
-     * @throws StorageException if the server has no data, or the log cannot be written
+     * @throws StorageException if the server has no data or only a damaged snapshot, or the log cannot be written
      */
     public Configuration beginNewCluster(String address) {
+        start.requireSource(false);
         if (evidence.last().equals(LogId.ZERO)) {
             throw new StorageException(evidence.node() + " has no data from which a cluster could be recovered");
         }

@@ -49,6 +49,8 @@ interface NodeComponent extends StartedNode {
 
     HealthWatch healthWatch();
 
+    DamageWatch damageWatch();
+
     VersionCheck versionCheck();
 
     SnapshotSender snapshotSender();

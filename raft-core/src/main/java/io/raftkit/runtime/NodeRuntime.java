@@ -19,7 +19,6 @@ import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.CommandCheck;
 import io.raftkit.runtime.request.CommandLimit;
 import io.raftkit.runtime.request.NodeSessionLink;
-import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
@@ -149,26 +148,14 @@ public final class NodeRuntime implements AutoCloseable {
                             this::featuresInUse));
             Snapshot latest = new StoreCheck(settings.self(), ports.log(), log, position)
                     .latestOfOwn(ports.snapshots(), settings.group());
-            application.claim(settings.toString(), latest != null);
+            StartingPoint start = StartingPoint.of(application, log, ports.snapshots(), latest);
+            Snapshot beginning = start.snapshot();
+            application.claim(settings.toString(), beginning != null);
             isMachineClaimed = true;
             incarnation = log.incarnation();
-            Snapshot beginning = ReplicatedState.beginning(application, log, latest);
+
             trust.recover(beginning == null ? 0 : beginning.index());
-            String address = settings.endpoint().address();
-            RecoveredState state = new RecoveredState(
-                    log,
-                    beginning,
-                    settings.members(),
-                    settings.joinAs(),
-                    ports.transport().isReachable(address) ? address : "",
-                    settings.levels(),
-                    ports.hosting().watch().beats(settings.config()));
-            RaftCore core = RaftCore.recover(
-                    settings.self(),
-                    configOfCore(),
-                    state,
-                    settings.random(),
-                    loops.raft().nanoTime());
+            RaftCore core = recoverCore(log, start, loops);
 
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
@@ -179,6 +166,7 @@ public final class NodeRuntime implements AutoCloseable {
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
 
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
+            wired.damageWatch().start(start);
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();
@@ -191,6 +179,26 @@ public final class NodeRuntime implements AutoCloseable {
             });
             throw e;
         }
+    }
+
+    private RaftCore recoverCore(RecoveredLog log, StartingPoint start, NodeLoops loops) {
+        String address = settings.endpoint().address();
+        RecoveredState state = new RecoveredState(
+                log,
+                start.snapshot(),
+                settings.members(),
+                settings.joinAs(),
+                ports.transport().isReachable(address) ? address : "",
+                settings.levels(),
+                ports.hosting().watch().beats(settings.config()));
+        RaftCore core = RaftCore.recover(
+                settings.self(),
+                configOfCore(),
+                state,
+                settings.random(),
+                loops.raft().nanoTime());
+        start.requireSource(core.status(0).configuration().members().size() > 1);
+        return core;
     }
 
     private void connect(NodeComponent wired) {

@@ -1,6 +1,7 @@
 package io.raftkit.runtime;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
@@ -83,6 +84,12 @@ public final class StoreCheck {
                     + owner.group() + ", not to node " + self + " of group " + group + ". " + remedy(self));
         }
         return state.asSnapshot().index();
+    }
+
+    /** The last entry of a state that has stored this position; 0 if it is new. */
+    public static long indexOf(Bytes position) {
+        StatePosition state = StatePosition.of(position);
+        return state == null ? 0 : state.asSnapshot().index();
     }
 
     /**

@@ -124,7 +124,7 @@ public final class DiskWorker {
 
     private void markIfIdle() {
         try {
-            if (queue.isEmpty() || queue.shortage() != null) {
+            if (queue.isEmpty()) {
                 log.mark();
             }
         } catch (IOException e) {

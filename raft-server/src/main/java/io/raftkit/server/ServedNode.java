@@ -5,6 +5,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.client.ClientPort;
 import io.raftkit.client.ClientPortOptions;
+import io.raftkit.damage.StateDamage;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.StorageException;
 import io.raftkit.memory.MemoryLogStore;
@@ -129,7 +130,7 @@ final class ServedNode implements Served {
         }
         StateMachine machine = lone.onDisk() == null
                 ? Objects.requireNonNull(lone.onHeap())
-                : lone.onDisk().apply(directory.state());
+                : StateDamage.open(() -> Objects.requireNonNull(lone.onDisk()).apply(directory.state()));
         if (lone.onDisk() != null && machine instanceof AutoCloseable closeable) {
             opened.push(closeable);
         }

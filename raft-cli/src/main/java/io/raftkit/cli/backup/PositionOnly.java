@@ -2,6 +2,8 @@ package io.raftkit.cli.backup;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import io.raftkit.storage.mapdb.MapDbState;
 import io.raftkit.storage.rocksdb.RocksDbState;
 import java.io.InputStream;
@@ -10,11 +12,13 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /** A state on disk without its state machine. A recovery reads only the position that the node has stored in it. */
-final class PositionOnly implements DurableStateMachine, AutoCloseable {
+final class PositionOnly implements DurableStateMachine, Verifiable, AutoCloseable {
     private final Supplier<Bytes> position;
+    private final Verifier verifier;
     private final Runnable release;
 
-    private PositionOnly(Supplier<Bytes> position, Runnable release) {
+    private PositionOnly(Supplier<Bytes> position, Verifier verifier, Runnable release) {
+        this.verifier = verifier;
         this.position = position;
         this.release = release;
     }
@@ -30,10 +34,15 @@ final class PositionOnly implements DurableStateMachine, AutoCloseable {
         if (RocksDbStates.isIn(directory)) {
             RocksDbStates.requireLibrary("the state in " + directory);
             RocksDbState state = RocksDbState.open(directory);
-            return new PositionOnly(state::position, state::close);
+            return new PositionOnly(state::position, state.verifier(), state::close);
         }
         MapDbState state = MapDbState.open(directory);
-        return new PositionOnly(state::position, state::close);
+        return new PositionOnly(state::position, state.verifier(), state::close);
+    }
+
+    @Override
+    public Verifier verifier() {
+        return verifier;
     }
 
     @Override

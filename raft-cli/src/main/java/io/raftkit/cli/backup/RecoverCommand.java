@@ -3,6 +3,8 @@ package io.raftkit.cli.backup;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
+import io.raftkit.error.DamagedLogException;
+import io.raftkit.error.DamagedStateException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
@@ -18,7 +20,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +82,9 @@ public final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--yes", description = "Recover. Without this option, nothing is changed.")
     private boolean isConfirmed;
 
+    @Option(names = "--accept-damage", description = "If no survivor is intact, recover one with a damaged state.")
+    private boolean acceptsDamage;
+
     @Option(names = "--json", description = "Print JSON for scripts.")
     private boolean isJson;
 
@@ -87,6 +94,9 @@ public final class RecoverCommand implements Callable<Integer> {
     /** The output for {@code --json}. Also printed after a failure, because it says whether data was changed. */
     private final ObjectNode json = JsonNodeFactory.instance.objectNode().put("recovered", false);
 
+    /** The damage of each directory that has some. */
+    private final Map<Path, String> damages = new LinkedHashMap<>();
+
     @Override
     public Integer call() throws IOException {
         if (!states.isEmpty() && states.size() != directories.size()) {
@@ -94,10 +104,10 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         List<StoppedServer> survivors = new ArrayList<>();
         try {
-            for (int i = 0; i < directories.size(); i++) {
-                survivors.add(StoppedServer.open(directories.get(i), group, states.isEmpty() ? null : states.get(i)));
-            }
-            survivors.sort(Comparator.comparing(StoppedServer::evidence).reversed());
+            openInto(survivors);
+            survivors.sort(Comparator.comparing(this::isIntact)
+                    .thenComparing(StoppedServer::evidence)
+                    .reversed());
             survivors.forEach(this::addToJson);
             return recover(survivors.get(0), survivors.subList(1, survivors.size()));
         } finally {
@@ -120,11 +130,39 @@ public final class RecoverCommand implements Callable<Integer> {
                 .put("snapshotIndex", found.snapshot().index());
     }
 
+    /** Leaves out directories that are too damaged to be opened, unless all are. */
+    private void openInto(List<StoppedServer> survivors) throws IOException {
+        for (int i = 0; i < directories.size(); i++) {
+            Path path = directories.get(i);
+            try {
+                StoppedServer opened = StoppedServer.open(path, group, states.isEmpty() ? null : states.get(i));
+                survivors.add(opened);
+                opened.survivor().damage().ifPresent(damage -> damages.put(path, damage));
+            } catch (DamagedLogException | DamagedStateException e) {
+                if (survivors.isEmpty() && i == directories.size() - 1) {
+                    throw e;
+                }
+                damages.put(path, "it is left out, and may have later writes. " + e.getMessage());
+            }
+        }
+        damages.forEach((path, damage) -> json.withArray("damaged").add(path.toString()));
+    }
+
+    private boolean isIntact(StoppedServer survivor) {
+        return !damages.containsKey(survivor.path());
+    }
+
     private int recover(StoppedServer best, List<StoppedServer> others) throws IOException {
         List<String> findings = new ArrayList<>(List.of(describe(best)));
         others.forEach(other -> findings.add(describe(other)));
+        damages.forEach((path, damage) -> findings.add("DAMAGE in " + path + ": " + damage));
         findings.forEach(this::print);
         requireLostMajority(best.evidence(), others);
+        if (!isIntact(best) && !acceptsDamage) {
+            throw new IOException(
+                    "no survivor is intact: restore a backup, or add --accept-damage to recover a state on disk"
+                            + " as far as it can be read");
+        }
         Evidence evidence = best.evidence();
         String listening = address(evidence);
         String missing = "Writes that were acknowledged after entry " + evidence.last() + " may be missing.";

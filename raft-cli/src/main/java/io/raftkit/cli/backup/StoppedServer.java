@@ -17,6 +17,7 @@ import io.raftkit.storage.mapdb.MapDbLogStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +120,9 @@ record StoppedServer(Path path, Stores directory, @Nullable PositionOnly state, 
                 : Optional.empty();
         long covered =
                 newest.isEmpty() ? 0 : SnapshotArchive.describe(newest.get()).index();
-        if (covered < base.index()) {
+        List<Path> all =
+                Files.isDirectory(directory.snapshots()) ? SnapshotArchive.list(directory.snapshots()) : List.of();
+        if (covered < base.index() && newest.equals(all.stream().findFirst())) { // otherwise Survivor names the damage
             throw new BadInputException("the log in " + path + " begins after entry " + base + ", but no snapshot or"
                     + " state there reaches that entry: name the directory of a MapDbState or RocksDbState with"
                     + " --state. With another store, call io.raftkit.recovery.Survivor in your program");

@@ -25,9 +25,9 @@ record HostLog(LogReport whole, Map<GroupId, LogReport> groups) {
     }
 
     /** Prints the summary, perhaps with the sizes of files and of the largest groups. Returns the exit code. */
-    int print(Output out, boolean isJson, boolean withSizes) {
+    int print(Output out, boolean isJson, boolean withSizes, StoredData beside) {
         if (isJson) {
-            out.println(json());
+            out.println(beside.addTo(json()));
         } else {
             LogReport.Owner owner = whole.owner();
             out.printLine(
@@ -42,9 +42,9 @@ record HostLog(LogReport whole, Map<GroupId, LogReport> groups) {
             if (withSizes) {
                 printSizes(out);
             }
-            ReportText.printFindings(whole, out);
+            ReportText.printFindings(whole, beside, out);
         }
-        return whole.isSound() ? 0 : 1;
+        return whole.isSound() && beside.isSound() ? 0 : 1;
     }
 
     private void printSizes(Output out) {

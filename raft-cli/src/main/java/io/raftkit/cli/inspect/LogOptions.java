@@ -8,6 +8,7 @@ import io.raftkit.storage.mapdb.StoredBatch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -48,12 +49,29 @@ final class LogOptions {
 
     /** Prints a report in the selected form, and returns the exit code. */
     int print(LogReport report, Output out) {
+        return print(report, new StoredData(), out);
+    }
+
+    int print(LogReport report, StoredData beside, Output out) {
         if (isJson) {
-            out.println(ReportJson.of(report));
+            out.println(beside.addTo(ReportJson.of(report)));
         } else {
-            ReportText.print(report, out);
+            ReportText.print(report, beside, out);
         }
-        return report.isSound() ? 0 : 1;
+        return report.isSound() && beside.isSound() ? 0 : 1;
+    }
+
+    /** Verifies the snapshots and states of these logs, unless the options name only the directory of the log. */
+    StoredData verifyBeside(Collection<LogReport> logs) throws IOException {
+        StoredData beside = new StoredData();
+        beside.listSetAside(log());
+        if (!log().equals(data)) {
+            boolean isOfHost = LogInspection.isShared(log());
+            for (LogReport log : logs) {
+                beside.verify(data, log, isOfHost);
+            }
+        }
+        return beside;
     }
 
     /** The directory of the log. */

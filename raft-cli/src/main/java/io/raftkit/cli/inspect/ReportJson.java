@@ -36,17 +36,19 @@ final class ReportJson {
                     .put("entries", segment.entries());
         }
         ArrayNode damages = json.putArray("damages");
-        for (var damage : report.damages()) {
-            damages.addObject()
-                    .put("file", damage.file().toString())
-                    .put("offset", damage.offset())
-                    .put("what", damage.what());
-        }
+        report.damages().forEach(damage -> add(damage, damages));
         ArrayNode unreadable = json.putArray("unreadable");
         for (var range : report.unreadable()) {
             unreadable.addObject().put("firstIndex", range.first()).put("lastIndex", range.last());
         }
         return json;
+    }
+
+    static void add(LogReport.Damage damage, ArrayNode damages) {
+        damages.addObject()
+                .put("file", damage.file().toString())
+                .put("offset", damage.offset())
+                .put("what", damage.what());
     }
 
     /** A batch with some of its entries, whose payloads are in Base64. */

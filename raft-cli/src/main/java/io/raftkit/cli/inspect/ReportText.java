@@ -12,7 +12,7 @@ final class ReportText {
     private ReportText() {}
 
     /** Prints all but the segments. */
-    static void print(LogReport report, Output out) {
+    static void print(LogReport report, StoredData beside, Output out) {
         LogReport.Owner owner = report.owner();
         LogReport.Shape shape = report.shape();
         out.printLine("log of node %s, group %s, incarnation %s", owner.node(), owner.group(), owner.incarnation());
@@ -21,11 +21,11 @@ final class ReportText {
             out.printLine("  term %d from entry %d", start.term(), start.index());
         }
         out.println(hardState(shape.hardState()));
-        printFindings(report, out);
+        printFindings(report, beside, out);
     }
 
     /** Prints an unfinished write and any damage, and then the verdict. */
-    static void printFindings(LogReport report, Output out) {
+    static void printFindings(LogReport report, StoredData beside, Output out) {
         if (report.unfinishedBytes() > 0) {
             out.printLine(
                     "%d bytes at the end are a write that was not finished: never acknowledged, no damage",
@@ -36,7 +36,7 @@ final class ReportText {
             out.println("unreadable entries: "
                     + report.unreadable().stream().map(Range::toString).collect(Collectors.joining(", ")));
         }
-        out.println(report.isSound() ? "sound" : "DAMAGED");
+        beside.print(report, out);
     }
 
     static String hardState(HardState state) {

@@ -1,7 +1,9 @@
 package io.raftkit.cli.inspect;
 
 import io.raftkit.cli.terminal.Output;
+import io.raftkit.storage.mapdb.LogReport;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -9,10 +11,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Checks every record of a log. */
+/** Checks every record of a log, and the snapshots and states beside it. */
 @Command(
         name = "verify",
-        description = "Checks every record, and prints the range of entries, the terms, the vote and any damage.",
+        description = "Checks log, snapshots and state, and prints the range of entries, terms, vote and any damage.",
         footer = {"", "Exit codes: 0 if all durable data is readable, 1 if not, 2 on wrong usage."})
 final class VerifyCommand implements Callable<Integer> {
     @Mixin
@@ -24,8 +26,15 @@ final class VerifyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Output out = Output.of(spec);
-        return options.isWholeHost()
-                ? HostLog.read(options.log()).print(out, options.isJson(), false)
-                : options.print(options.forEachBatch(batch -> {}), out);
+        if (options.isWholeHost()) {
+            HostLog host = HostLog.read(options.log());
+            return host.print(
+                    out,
+                    options.isJson(),
+                    false,
+                    options.verifyBeside(host.groups().values()));
+        }
+        LogReport report = options.forEachBatch(batch -> {});
+        return options.print(report, options.verifyBeside(List.of(report)), out);
     }
 }

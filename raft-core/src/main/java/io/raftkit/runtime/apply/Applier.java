@@ -93,7 +93,7 @@ public final class Applier {
     /** Whether the state machine is noted as used. */
     private boolean isMachineUsed;
 
-    /** A snapshot could not be read to its end. Until another one is restored, the state is neither old nor new. */
+    /** A snapshot or a command has failed halfway. Until a snapshot is restored, the state is neither old nor new. */
     private boolean isHalfRestored;
 
     @Inject
@@ -170,7 +170,7 @@ public final class Applier {
         long since = scheduledAt;
         isScheduled.set(false);
         long target = commitIndex;
-        if (lastApplied >= target || isPaused || committer.isWaiting()) {
+        if (lastApplied >= target || isPaused() || committer.isWaiting()) {
             return;
         }
         if (isHalfRestored) {
@@ -187,6 +187,9 @@ public final class Applier {
         }
         long begun = loops.apply().nanoTime();
         List<LogEntry> entries = batch.subList(0, applyWithinTime(batch, begun));
+        if (isHalfRestored) {
+            return;
+        }
         long applyNanos = loops.apply().nanoTime() - begun;
         restOfBatch = entries.size() == batch.size() ? List.of() : batch.subList(entries.size(), batch.size());
         if (since != 0) {
@@ -214,7 +217,10 @@ public final class Applier {
             int end = Math.min(batch.size(), count + ENTRIES_BETWEEN_CHECKS);
             applyAll(batch.subList(count, end));
             count = end;
-        } while (count < batch.size() && lifecycle.isRunning() && loops.apply().nanoTime() - begun < BATCH_NANOS);
+        } while (count < batch.size()
+                && !isHalfRestored
+                && lifecycle.isRunning()
+                && loops.apply().nanoTime() - begun < BATCH_NANOS);
         return count;
     }
 
@@ -222,7 +228,18 @@ public final class Applier {
         @Nullable RequestId[] waiting = proposals.committed(entries);
         for (int i = 0; i < waiting.length && lifecycle.isRunning(); i++) {
             LogEntry entry = entries.get(i);
-            Bytes result = apply(entry);
+            Bytes result;
+            try {
+                result = apply(entry);
+            } catch (StateMachineException e) {
+                if (configuration == null) {
+                    throw e;
+                }
+                trust.surviveOrThrow(e, configuration);
+                suspend();
+                proposals.notApplied(waiting, i);
+                return;
+            }
             RequestId request = waiting[i];
             if (request != null) {
                 proposals.applied(request, entry.index(), result);
@@ -354,7 +371,7 @@ public final class Applier {
 
     /** Whether no entries are applied, because the state is being rebuilt. From any thread. */
     public boolean isPaused() {
-        return isPaused;
+        return isPaused || trust.isUnusable();
     }
 
     /** Keeps the state from passing the snapshot that is to replace it. On the apply loop, as are the next three. */
@@ -383,12 +400,27 @@ public final class Applier {
         });
     }
 
+    /** Applies and answers nothing until another member's snapshot is restored. Called before the first entry. */
+    public void startWithoutState() {
+        trust.unusable();
+        loops.apply().execute(lifecycle.guard(this::suspend));
+    }
+
+    private void suspend() {
+        isHalfRestored = true;
+        reads.suspend();
+        committer.restoring();
+        snapshotTaker.restoring();
+    }
+
     private void restore(Snapshot snapshot) {
         committer.whenIdle(() -> {
-            if (snapshot.index() <= lastApplied) {
+            if (snapshot.index() <= (trust.isUnusable() ? Math.max(lastApplied, trust.startIndex()) : lastApplied)) {
                 return;
             }
-            if (lastApplied == 0 && state.resume(snapshot.lastIncluded())) {
+            boolean mendsState =
+                    snapshot.sizeBytes() > 0 && application.verifier().damage().isPresent();
+            if (lastApplied == 0 && !mendsState && state.resume(snapshot.lastIncluded())) {
                 continueAfter(snapshot);
             } else {
                 replaceState(snapshot);
@@ -404,11 +436,8 @@ public final class Applier {
     private boolean replaceState(Snapshot snapshot) {
         isRestoring = true;
         try (InputStream source = snapshots.open(snapshot)) {
-            isHalfRestored = true;
             application.markUsed();
-            reads.suspend();
-            committer.restoring();
-            snapshotTaker.restoring();
+            suspend();
             state.restore(source, snapshot.metadata());
         } catch (IOException e) {
             if (latest().filter(newer -> newer.index() > snapshot.index()).isEmpty()) {

@@ -102,7 +102,7 @@ public final class StateRebuild {
         });
     }
 
-    /** Begins a rebuild if the state is damaged. On the raft loop, after each tick. */
+    /** Begins a rebuild if the state is damaged. From any thread. */
     public void mendDamage() {
         if (trust.damage() != null
                 && apply.nanoTime() >= nextMending
@@ -199,7 +199,7 @@ public final class StateRebuild {
                 LOG.info("{} rebuilds its state from {}", settings, from);
                 source = from;
                 applier.pause(true);
-                minIndex = Math.max(1, applier.lastApplied());
+                minIndex = Math.max(Math.max(1, trust.startIndex()), applier.lastApplied());
                 progressed();
             } else if (from.equals(source)) {
                 if (snapshot == null || applier.isWritingSnapshot()) {

@@ -3,6 +3,7 @@ package io.raftkit.runtime.limits;
 import io.raftkit.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,11 @@ import org.jspecify.annotations.Nullable;
 public final class NodeLimits {
     /** For a lone node. */
     public static final NodeLimits NONE = new NodeLimits(null);
+
+    static final long VERIFIED_BYTES_PER_SECOND = 8 << 20;
+
+    /** A smaller piece counts as this much, for the access to its file. */
+    private static final long LEAST_VERIFIED_BYTES = 32 << 10;
 
     private final @Nullable SharedLimits host;
     private final Permit taking;
@@ -93,6 +99,14 @@ public final class NodeLimits {
     /** Books bytes of a snapshot that is taken or fetched. Returns the nanoseconds until they may be transferred. */
     public long reserveSnapshotBytes(long bytes) {
         return host == null ? 0 : host.snapshotRate.reserve(bytes);
+    }
+
+    /** Books bytes that were verified in the background. Returns the nanoseconds until the next piece. */
+    public long pauseAfterVerifying(long bytes) {
+        long counted = Math.max(LEAST_VERIFIED_BYTES, bytes);
+        return host == null
+                ? TimeUnit.SECONDS.toNanos(counted) / VERIFIED_BYTES_PER_SECOND
+                : host.verifyingRate.reserve(counted);
     }
 
     /** Gives everything back to the host, because the node has failed or is closed. */

@@ -21,6 +21,7 @@ public final class SharedLimits {
     final Permits fetching;
 
     final SharedRate snapshotRate;
+    final SharedRate verifyingRate;
 
     private final long maxInFlightBytes;
     private final Map<NodeId, SharedBudget> inFlight = new ConcurrentHashMap<>();
@@ -34,6 +35,7 @@ public final class SharedLimits {
         this.taking = new Permits(limits.maxSnapshots(), clock);
         this.fetching = new Permits(limits.maxSnapshots(), clock);
         this.snapshotRate = new SharedRate(limits.snapshotBytesPerSecond(), clock);
+        this.verifyingRate = new SharedRate(NodeLimits.VERIFIED_BYTES_PER_SECOND, clock);
         this.maxInFlightBytes = limits.maxInFlightBytes();
     }
 

@@ -327,6 +327,16 @@ public final class PendingProposals {
         removeUpTo(index).forEach(request -> decide(request, Outcome.UNKNOWN, 0, Bytes.EMPTY, null));
     }
 
+    /** The rest of a result of {@link #committed} will come with a snapshot, and so without results. */
+    public void notApplied(@Nullable RequestId[] waiting, int from) {
+        for (int i = from; i < waiting.length; i++) {
+            RequestId request = waiting[i];
+            if (request != null) {
+                decide(request, Outcome.UNKNOWN, 0, Bytes.EMPTY, null);
+            }
+        }
+    }
+
     private synchronized List<RequestId> removeUpTo(long index) {
         List<RequestId> removed = new ArrayList<>();
         for (Batch batch : accepted) {

@@ -109,6 +109,7 @@ public final class EventFeed {
 
     /** The state was replaced by that of a snapshot up to {@code index}. */
     public void restored(long index) {
+        current.clear(); // of a command that has met damage
         synchronized (this) {
             kept.clear();
             keptBytes.set(0);

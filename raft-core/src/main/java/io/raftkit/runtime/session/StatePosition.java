@@ -40,7 +40,11 @@ public final class StatePosition {
      * @throws StorageException if the state machine returns bytes that no commit was given
      */
     public static @Nullable StatePosition of(ApplicationState application) {
-        Bytes stored = application.storedPosition();
+        return of(application.storedPosition());
+    }
+
+    /** Like {@link #of(ApplicationState)}, for the bytes that the state has stored. */
+    public static @Nullable StatePosition of(Bytes stored) {
         if (stored.isEmpty()) {
             return null;
         }

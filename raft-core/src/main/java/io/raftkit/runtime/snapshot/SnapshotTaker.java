@@ -215,7 +215,7 @@ public final class SnapshotTaker {
             finish(new Result(null, new IllegalStateException(objection)), List.of(answer));
             return;
         }
-        Snapshot newest = last;
+        Snapshot newest = writer.isStoreDamaged() ? null : last;
         if (newest != null && newest.lastIncluded().equals(metadata.get().lastIncluded())) {
             finish(new Result(newest, null), List.of(answer));
             return;
@@ -240,7 +240,7 @@ public final class SnapshotTaker {
         if (durability.keepsWholeLog()) {
             return;
         }
-        Snapshot newest = last;
+        Snapshot newest = writer.isStoreDamaged() ? null : last;
         if (newest != null && entries == 0) {
             inbox.offer(new Input.SnapshotTaken(newest, newest.index()));
             return;

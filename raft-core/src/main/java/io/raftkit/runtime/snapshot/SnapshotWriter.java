@@ -14,6 +14,7 @@ import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.FileLinks;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.Verifiable;
 import jakarta.inject.Inject;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -64,6 +65,11 @@ final class SnapshotWriter {
             }
             return writer.commit();
         }
+    }
+
+    /** Whether the store has found damage, which may be in the last snapshot. From any thread. */
+    boolean isStoreDamaged() {
+        return Verifiable.of(store).damage().isPresent();
     }
 
     /** A state may come byte by byte, and each write may pause, for a millisecond at least. */

@@ -1,6 +1,7 @@
 package io.raftkit.runtime.snapshot;
 
 import io.raftkit.consensus.Input;
+import io.raftkit.error.DamagedStateException;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.node.DiskPolicy;
@@ -11,6 +12,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
@@ -57,6 +59,7 @@ public final class StateCommitter {
     private final NodeLoops loops;
     private final NodeSettings settings;
     private final Inbox inbox;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final DiskPolicy diskPolicy;
     private final TrailingLog trailing;
@@ -109,6 +112,7 @@ public final class StateCommitter {
             NodeLoops loops,
             NodeSettings settings,
             Inbox inbox,
+            StateTrust trust,
             Lifecycle lifecycle,
             DiskPolicy diskPolicy) {
         this.machine = application.durable().orElse(null);
@@ -117,6 +121,7 @@ public final class StateCommitter {
         this.loops = loops;
         this.settings = settings;
         this.inbox = inbox;
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.diskPolicy = diskPolicy;
         this.trailing = new TrailingLog(settings.config().trailingBytes());
@@ -282,7 +287,7 @@ public final class StateCommitter {
     }
 
     private void commitIfPossible() {
-        if (machine == null || !isDue || isCommitting || isReplacing) {
+        if (machine == null || !isDue || isCommitting || isReplacing || trust.isUnusable()) {
             return;
         }
         isWaitingForLog = true; // before durableIndex is read: see logIsDurableTo
@@ -297,7 +302,13 @@ public final class StateCommitter {
 
     private void begin(DurableStateMachine durable) {
         SnapshotMetadata of = metadata.get();
-        DurableStateMachine.Commit commit = durable.commit(state.position(of));
+        DurableStateMachine.Commit commit;
+        try {
+            commit = durable.commit(state.position(of));
+        } catch (DamagedStateException e) {
+            trust.surviveOrThrow(e, of.configuration());
+            return;
+        }
         isCommitting = true;
         diskPolicy.stateCommitBegins();
         List<Runnable> tasks = List.copyOf(afterCommit);
@@ -315,6 +326,10 @@ public final class StateCommitter {
             commit.finish();
             diskPolicy.stateCommitted();
             return true;
+        } catch (DamagedStateException e) {
+            trust.surviveOrThrow(e, of.configuration());
+            diskPolicy.stateNotCommitted(new IOException(e.getMessage(), e));
+            return false;
         } catch (IOException e) {
             diskPolicy.stateNotCommitted(e);
             LOG.warn(

@@ -1,10 +1,12 @@
 package io.raftkit.runtime.state;
 
+import io.raftkit.damage.StateDamage;
 import io.raftkit.machines.Names;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.Verifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +80,11 @@ public final class ApplicationState {
     /** Applies commands, answers queries, and captures and restores snapshots. */
     public StateMachine machine() {
         return machine;
+    }
+
+    /** Finds damage in the files of the state. */
+    public Verifier verifier() {
+        return StateDamage.verifierOf(machine);
     }
 
     /** Tells whether the state machine understands addresses. */

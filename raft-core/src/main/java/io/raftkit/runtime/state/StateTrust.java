@@ -1,7 +1,9 @@
 package io.raftkit.runtime.state;
 
+import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.runtime.node.NodeSettings;
@@ -10,6 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +41,7 @@ public final class StateTrust {
     private volatile @Nullable Outvoted mark;
     private volatile boolean isMarkStored;
     private volatile @Nullable String damage;
+    private volatile boolean isUnusable;
     private volatile boolean isRebuilding;
 
     /** The last follower that this node has denied its snapshot. */
@@ -113,6 +117,30 @@ public final class StateTrust {
         return damage;
     }
 
+    /** Notes that the damaged state can neither apply nor commit anything until it is replaced. From any thread. */
+    public void unusable() {
+        isUnusable = true;
+    }
+
+    public boolean isUnusable() {
+        return isUnusable;
+    }
+
+    /** Gives up the state if its damage has caused a failure, and another member can replace it. Otherwise throws it. */
+    public void surviveOrThrow(RuntimeException failure, Configuration configuration) {
+        boolean isOfDamage = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(DamagedStateException.class::isInstance);
+        if (!isOfDamage || damage == null || configuration.members().size() < 2) {
+            throw failure;
+        }
+        unusable();
+    }
+
+    /** The last entry of the state or snapshot from which the node has started. */
+    public long startIndex() {
+        return startIndex;
+    }
+
     public void rebuilding(boolean isUnderWay) {
         isRebuilding = isUnderWay;
     }
@@ -152,6 +180,7 @@ public final class StateTrust {
             var unused = tryToSave(new Outvoted(former.difference(), former.majority(), index));
         }
         damage = null;
+        isUnusable = false;
         forgetDifference();
     }
 

@@ -44,10 +44,15 @@ class IdleLogTest {
     }
 
     private Path flipEntry(long index) {
-        Path file = host.segments().get(0);
-        String content = new String(Harness.bytes(file).toByteArray(), StandardCharsets.ISO_8859_1);
-        host.files.flip(file, 8L * content.indexOf("value " + index + " of"));
-        return file;
+        for (Path file : host.segments()) {
+            int at = new String(Harness.bytes(file).toByteArray(), StandardCharsets.ISO_8859_1)
+                    .indexOf("value " + index + " of");
+            if (at >= 0) {
+                host.files.flip(file, 8L * at);
+                return file;
+            }
+        }
+        throw new AssertionError("no segment has entry " + index);
     }
 
     /** Leaves the files as they are while the log is open. */
@@ -102,12 +107,13 @@ class IdleLogTest {
     void damageInAnOpenLogLastsUntilItsSegmentIsCompactedAndSetAside(boolean isShared) throws IOException {
         LogStore log = isShared ? host.start().create(GROUP).store() : open(true);
         Verifier verifier = Verifiable.of(log);
-        append(log, 1, 100);
+        append(log, 1, 5);
         assertThat(verifier.verify()).isEmpty();
 
         Path file = flipEntry(3);
         assertThat(verifier.verify().orElseThrow()).contains(file.toString());
-        log.compact(new LogId(1, 100));
+        append(log, 6, 6);
+        log.compact(new LogId(1, 6));
         host.loop.runAll();
 
         assertThat(verifier.verify()).isEmpty();

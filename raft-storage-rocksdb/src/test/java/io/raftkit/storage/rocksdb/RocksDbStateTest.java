@@ -3,6 +3,7 @@ package io.raftkit.storage.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
@@ -11,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -263,6 +265,42 @@ class RocksDbStateTest {
         try (RocksDbState state = RocksDbState.open(directory)) {
             assertThatThrownBy(() -> state.family("a").get(Bytes.utf8("key 0"))).hasMessageContaining("damaged");
             assertThatThrownBy(() -> state.family("a").all().first()).hasMessageContaining("damaged");
+        }
+    }
+
+    @Test
+    void aShortManifestCostsNoTable() throws IOException {
+        try (RocksDbState state = RocksDbState.open(directory)) {
+            commit(state, "1").finish();
+        }
+        List<Path> tables = files(".sst");
+        Path manifest = Manifest.in(directory.resolve("db-1")).file();
+        byte[] whole = Files.readAllBytes(manifest);
+        for (int length : List.of(0, whole.length - 1, 200)) {
+            Files.write(manifest, Arrays.copyOf(whole, length));
+            assertThatThrownBy(() -> RocksDbState.open(directory)).isInstanceOf(DamagedStateException.class);
+        }
+        assertThat(files(".sst")).containsExactlyInAnyOrderElementsOf(tables);
+
+        Files.delete(manifest.resolveSibling("manifest.length")); // as 0.3.0 leaves it
+        RocksDbState.open(directory).close();
+        tables.forEach(table -> assertThat(directory.resolve("damaged-1").resolve(directory.relativize(table)))
+                .exists());
+    }
+
+    @Test
+    void aDamagedManifestIsNotCaptured() throws IOException {
+        try (RocksDbState state = RocksDbState.open(directory)) {
+            state.family("a").put(Bytes.wrap(new byte[40_000]), KEY); // its record spans several blocks
+            commit(state, "1").finish();
+            assertThat(state.verifier().verify()).isEmpty();
+            Path manifest = Manifest.in(directory.resolve("db-1")).file();
+            byte[] bytes = Files.readAllBytes(manifest);
+            bytes[35_000] ^= 1;
+            Files.write(manifest, bytes);
+
+            assertThatThrownBy(() -> written(state.capture())).hasMessageContaining("damaged");
+            assertThat(state.verifier().damage()).isPresent();
         }
     }
 }

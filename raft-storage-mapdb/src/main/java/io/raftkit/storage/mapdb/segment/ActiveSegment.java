@@ -72,7 +72,7 @@ public final class ActiveSegment {
         if (!files.canOverwrite(length, hasEntries)) {
             throw new NoSpaceException("its file system needs free space even to overwrite files");
         }
-        return length <= room(hasEntries);
+        return length <= room(hasEntries) && !(hasEntries && file.isDamaged()); // only a sealed one can be compacted
     }
 
     /**

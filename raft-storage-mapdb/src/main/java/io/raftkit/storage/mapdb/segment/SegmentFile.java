@@ -23,6 +23,7 @@ public final class SegmentFile {
 
     private volatile boolean retired;
     private volatile long durableEnd;
+    private volatile boolean isDamaged;
 
     SegmentFile(Path path, SegmentFrame frame, Volume volume) {
         this.path = path;
@@ -66,6 +67,14 @@ public final class SegmentFile {
     /** The batches before this offset are durable. Known only for a segment that this process writes; otherwise 0. */
     long durableEnd() {
         return durableEnd;
+    }
+
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    void foundDamaged() {
+        isDamaged = true;
     }
 
     void durableTo(long offset) {

@@ -41,6 +41,7 @@ public final class SegmentVerifier extends DamageRecord {
     public synchronized void found(SegmentFile file, String description) {
         if (!file.isRetired()) {
             damaged.add(file);
+            file.foundDamaged();
             report(description);
         }
     }

@@ -95,7 +95,8 @@ final class Reclaimer {
     private boolean isDue(boolean isShort) {
         long live = segments.liveBytes();
         long half = options.segmentBytes() / 2;
-        if (segments.oldestLiveBytes() <= options.segmentBytes() / NEGLIGIBLE) {
+        if (segments.oldestLiveBytes() <= options.segmentBytes() / NEGLIGIBLE
+                || writer.verifier().damage().isPresent()) {
             return true;
         }
         long garbage = segments.sealedBytes() + writer.active().tail() - live;
