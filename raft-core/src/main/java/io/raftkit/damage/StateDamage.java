@@ -2,15 +2,21 @@ package io.raftkit.damage;
 
 import io.raftkit.error.DamagedStateException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.CorruptRecordException;
+import io.raftkit.model.Snapshot;
+import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +34,7 @@ import org.slf4j.LoggerFactory;
 public final class StateDamage extends DamageRecord {
     private static final Logger LOG = LoggerFactory.getLogger(StateDamage.class);
     private static final String NOTE = "damage.txt";
+    private static final String LAST_COMMIT = "last-commit";
     private static final String REQUEST = "stand-in.txt";
 
     private volatile Verifier passes = Verifier.NONE;
@@ -85,6 +92,30 @@ public final class StateDamage extends DamageRecord {
         return Files.exists(file)
                 ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).strip())
                 : Optional.empty();
+    }
+
+    /**
+     * Keeps the last entry and the members of a durable commit outside the state: with a stand-in, the node needs them to
+     * ask for another state. Needs no sync, because an older copy is still true, and a torn one is ignored.
+     */
+    public void committed(SnapshotMetadata commit) {
+        Bytes encoded = new Snapshot(commit, 0, 0).encode();
+        try (FileChannel file = PrivateFiles.open(
+                directory.resolve(LAST_COMMIT), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.write(encoded.asByteBuffer(), 0);
+            file.truncate(encoded.length());
+        } catch (IOException e) {
+            LOG.debug("cannot note the last commit in {}, which the next one tries again", directory, e);
+        }
+    }
+
+    /** A commit that was {@linkplain #committed noted}. */
+    public Optional<Snapshot> lastCommit() {
+        try {
+            return Optional.of(Snapshot.decode(Bytes.wrap(Files.readAllBytes(directory.resolve(LAST_COMMIT)))));
+        } catch (IOException | CorruptRecordException e) {
+            return Optional.empty();
+        }
     }
 
     /** Whether the store must open a stand-in. It asks once, before it reads its files. */

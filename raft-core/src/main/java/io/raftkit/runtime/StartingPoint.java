@@ -1,5 +1,6 @@
 package io.raftkit.runtime;
 
+import io.raftkit.damage.StateDamage;
 import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.RecoveredLog;
@@ -12,6 +13,7 @@ import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,9 +68,19 @@ public record StartingPoint(
         if (usual == null
                 ? !reaches || log.base().index() > 0
                 : usual.index() < log.base().index()) {
-            throw refusal(damage);
+            return new StartingPoint(lastCommit(application, log).orElseThrow(() -> refusal(damage)), damage, false);
         }
         return new StartingPoint(usual, damage, resumes);
+    }
+
+    /** Where a state that cannot be opened has ended, if it belongs to this log. */
+    private static Optional<Snapshot> lastCommit(@Nullable ApplicationState application, RecoveredLog log) {
+        Optional<Snapshot> noted = application != null && application.verifier() instanceof StateDamage files
+                ? files.lastCommit()
+                : Optional.empty();
+        return noted.filter(commit -> log.contains(commit.lastIncluded())
+                && commit.metadata().configuration().members().stream()
+                        .anyMatch(member -> member.incarnation().equals(log.incarnation())));
     }
 
     private static @Nullable Snapshot newestIntact(

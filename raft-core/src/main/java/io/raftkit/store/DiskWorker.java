@@ -123,10 +123,14 @@ public final class DiskWorker {
     }
 
     private void markIfIdle() {
+        if (queue.isEmpty()) {
+            mark();
+        }
+    }
+
+    private void mark() {
         try {
-            if (queue.isEmpty()) {
-                log.mark();
-            }
+            log.mark();
         } catch (IOException e) {
             queue.fail(e, List.of());
         }
@@ -135,6 +139,9 @@ public final class DiskWorker {
     private void preallocate() {
         if (queue.shortage() == null && !preallocation.hasFailed()) {
             log.preallocate(preallocation, queue.context());
+        }
+        if ((queue.shortage() != null || preallocation.hasFailed()) && log.needsMark() && log.isDiskFull()) {
+            mark(); // the next batch may wait for long, and the log is not idle meanwhile
         }
     }
 

@@ -98,6 +98,15 @@ public final class GuardedLog {
         return log instanceof MarkedLog marked && marked.needsMark();
     }
 
+    /** See {@link MarkedLog#isDiskFull}; false if that is not known. */
+    boolean isDiskFull() {
+        try {
+            return log instanceof MarkedLog marked && marked.isDiskFull();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** Takes no lock, like {@link #sync}. */
     void mark() throws IOException {
         if (log instanceof MarkedLog marked) {

@@ -1,6 +1,7 @@
 package io.raftkit.runtime.session;
 
 import io.raftkit.consensus.CommandStamp;
+import io.raftkit.damage.StateDamage;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.Levels;
@@ -142,6 +143,14 @@ public final class ReplicatedState {
         Optional<DurableStateMachine> durable = application.durable();
         if (durable.isPresent()) {
             durable.get().commit(position(metadata)).finish();
+            committed(metadata);
+        }
+    }
+
+    /** A commit of the state on disk is durable. From any thread. */
+    public void committed(SnapshotMetadata metadata) {
+        if (application.verifier() instanceof StateDamage files) {
+            files.committed(metadata);
         }
     }
 

@@ -324,6 +324,7 @@ public final class StateCommitter {
     private boolean finish(DurableStateMachine.Commit commit, SnapshotMetadata of) {
         try {
             commit.finish();
+            state.committed(of);
             diskPolicy.stateCommitted();
             return true;
         } catch (DamagedStateException e) {

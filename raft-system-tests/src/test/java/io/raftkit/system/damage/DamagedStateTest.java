@@ -44,7 +44,7 @@ class DamagedStateTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IN_MAPDB", "IN_ROCKSDB"})
-    void aFollowerCatchesUpAlthoughTheLeadersStateIsDamaged(Kept kept) throws IOException {
+    void aPeerMendsALeaderThatCannotSendItsStateAndANodeThatCannotOpenIt(Kept kept) throws IOException {
         try (NodesOnDisk nodes = new NodesOnDisk(root, kept, "n1", "n2", "n3")) {
             String leader = nodes.cluster.leaderId();
             String late = nodes.cluster.follower("n1", "n2", "n3");
@@ -58,9 +58,13 @@ class DamagedStateTest {
             assertThat(List.of(nodes.read(late), nodes.read(leader))).containsOnly("VALUE");
             assertThat(files(state.resolve("damaged-1"), file.getFileName().toString()))
                     .hasSize(1);
+
+            nodes.outgrowLog(); // past its snapshot
             nodes.stop(leader);
-            nodes.start(leader);
+            flipIndex(state, kept);
+            nodes.awaitMended(nodes.start(leader));
             assertThat(nodes.read(leader)).isEqualTo("VALUE");
+            assertThat(state.resolve("damaged-2")).isNotEmptyDirectory();
         }
     }
 

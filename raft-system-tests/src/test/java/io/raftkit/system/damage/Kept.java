@@ -6,9 +6,11 @@ import io.raftkit.spi.StateMachine;
 import io.raftkit.storage.mapdb.MapDbState;
 import io.raftkit.storage.mapdb.MapDbStateMachine;
 import io.raftkit.storage.rocksdb.ColumnFamily;
+import io.raftkit.storage.rocksdb.RocksDbOptions;
 import io.raftkit.storage.rocksdb.RocksDbState;
 import io.raftkit.storage.rocksdb.RocksDbStateMachine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.mapdb.Serializer;
@@ -54,7 +56,7 @@ enum Kept {
         private final ColumnFamily values = state().family("values");
 
         InRocksDb(Path directory) {
-            super(RocksDbState.open(directory));
+            super(RocksDbState.open(directory, RocksDbOptions.defaults().withCommitInterval(Duration.ofSeconds(5))));
         }
 
         @Override

@@ -327,6 +327,11 @@ public final class SegmentedLog implements BlockingLog, MarkedLog, Verifiable {
     }
 
     @Override
+    public boolean isDiskFull() throws IOException {
+        return files.availableSegments() < 1;
+    }
+
+    @Override
     public void mark() throws IOException {
         active.markIdle(emptyLength(), this::encodeEmpty);
     }
