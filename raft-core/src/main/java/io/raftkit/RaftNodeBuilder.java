@@ -62,6 +62,7 @@ public final class RaftNodeBuilder {
     private @Nullable EventLoops loops;
     private @Nullable RandomGenerator random;
     private boolean isNonBlocking;
+    private boolean neverBootstraps;
     private boolean outvotesReplicas = true;
     private Duration linger = DEFAULT_LINGER;
     private Levels levels = new Levels(Levels.NEWEST, 0);
@@ -102,6 +103,15 @@ public final class RaftNodeBuilder {
         joinAs = suffrage;
         return id(self.id())
                 .members(Stream.concat(Stream.of(self), Stream.of(known)).toList());
+    }
+
+    /**
+     * Keeps this node from beginning an empty cluster: with empty stores, it waits until an existing cluster re-adds
+     * it. Set it on all nodes once the cluster has begun. It does not hold up a restore or a recovery.
+     */
+    public RaftNodeBuilder neverBootstrap() {
+        neverBootstraps = true;
+        return this;
     }
 
     /** The application, which applies commands and answers queries. To combine several, see {@link StateMachines}. */
@@ -279,7 +289,8 @@ public final class RaftNodeBuilder {
                 linger,
                 levels,
                 outvotesReplicas && config.compareReplicas(),
-                NodeLimits.NONE);
+                NodeLimits.NONE,
+                neverBootstraps);
         ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
         if (isNonBlocking && application.isOnDisk()) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");

@@ -19,8 +19,16 @@ final class RiskCheck {
     private final NodePorts ports;
     private final ReplicaComparison comparison;
 
+    private final OtherClusters otherClusters;
+
     @Inject
-    RiskCheck(Risks reported, DamageWatch damage, NodePorts ports, ReplicaComparison comparison) {
+    RiskCheck(
+            Risks reported,
+            DamageWatch damage,
+            NodePorts ports,
+            ReplicaComparison comparison,
+            OtherClusters otherClusters) {
+        this.otherClusters = otherClusters;
         this.reported = reported;
         this.damage = damage;
         this.ports = ports;
@@ -30,6 +38,7 @@ final class RiskCheck {
     /** From any thread. */
     List<Risk> present() {
         List<Risk> risks = new ArrayList<>(reported.present());
+        otherClusters.risk().ifPresent(risks::add);
         List.of(
                         ports.log(),
                         ports.snapshots(),

@@ -76,7 +76,7 @@ final class DiskSpace {
         }
     }
 
-    /** Uses the same timer for a {@link MarkedLog}. A loop that refuses it must not fail writes that are durable. */
+    /** Uses the same timer for a {@link IdleMark}. A loop that refuses it must not fail writes that are durable. */
     void markLater(Context context) {
         try {
             retryLater(context);

@@ -93,15 +93,15 @@ public final class GuardedLog {
         log.sync();
     }
 
-    /** See {@link MarkedLog#needsMark}. */
+    /** See {@link IdleMark#needsMark}. */
     boolean needsMark() {
-        return log instanceof MarkedLog marked && marked.needsMark();
+        return log instanceof IdleMark marked && marked.needsMark();
     }
 
-    /** See {@link MarkedLog#isDiskFull}; false if that is not known. */
+    /** See {@link IdleMark#isDiskFull}; false if that is not known. */
     boolean isDiskFull() {
         try {
-            return log instanceof MarkedLog marked && marked.isDiskFull();
+            return log instanceof IdleMark marked && marked.isDiskFull();
         } catch (IOException e) {
             return false;
         }
@@ -109,7 +109,7 @@ public final class GuardedLog {
 
     /** Takes no lock, like {@link #sync}. */
     void mark() throws IOException {
-        if (log instanceof MarkedLog marked) {
+        if (log instanceof IdleMark marked) {
             marked.mark();
         }
     }

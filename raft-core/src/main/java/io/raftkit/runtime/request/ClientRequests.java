@@ -133,7 +133,10 @@ public final class ClientRequests {
                         })
                         .thenApply(taken -> {
                             requireNotOutvoted(started);
-                            return started.snapshotReader().openAtLeast(taken);
+                            return started.snapshotReader()
+                                    .openAtLeast(taken)
+                                    .from(new SnapshotStream.Origin(
+                                            settings.group(), !settings.limits().isShared()));
                         }))
                 .whenComplete((opened, failure) -> {
                     if (failure != null) {

@@ -2,16 +2,18 @@ package io.raftkit.storage.mapdb;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.BiConsumer;
 
 /**
  * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries, and
  * extend {@link #restore}, after which they must get their collections again.
  */
-public abstract class MapDbStateMachine implements DurableStateMachine, Verifiable, AutoCloseable {
+public abstract class MapDbStateMachine implements DurableStateMachine, StateRows, Verifiable, AutoCloseable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -27,6 +29,11 @@ public abstract class MapDbStateMachine implements DurableStateMachine, Verifiab
     @Override
     public Verifier verifier() {
         return state.verifier();
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        return CollectionRows.list(state.db(), rows);
     }
 
     @Override

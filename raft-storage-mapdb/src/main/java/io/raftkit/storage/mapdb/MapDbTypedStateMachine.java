@@ -3,11 +3,13 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.BiConsumer;
 
 /**
  * A {@link MapDbStateMachine} whose commands, queries and results are values. Give the node {@code
@@ -18,7 +20,7 @@ import java.io.InputStream;
  * @param <R> the results of both
  */
 public abstract class MapDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, Verifiable, AutoCloseable {
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, Verifiable, AutoCloseable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -34,6 +36,11 @@ public abstract class MapDbTypedStateMachine<C, Q, R>
     @Override
     public Verifier verifier() {
         return state.verifier();
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        return CollectionRows.list(state.db(), rows);
     }
 
     @Override

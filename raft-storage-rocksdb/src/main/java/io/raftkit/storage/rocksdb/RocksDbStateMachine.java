@@ -2,17 +2,19 @@ package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 
 /**
  * A state machine that keeps its state in a {@link RocksDbState}. Subclasses apply commands and answer queries.
  * Close it after the node.
  */
-public abstract class RocksDbStateMachine implements DurableStateMachine, Verifiable, AutoCloseable {
+public abstract class RocksDbStateMachine implements DurableStateMachine, StateRows, Verifiable, AutoCloseable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -28,6 +30,12 @@ public abstract class RocksDbStateMachine implements DurableStateMachine, Verifi
     @Override
     public Verifier verifier() {
         return state.verifier();
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        state.listRows(rows);
+        return true;
     }
 
     @Override

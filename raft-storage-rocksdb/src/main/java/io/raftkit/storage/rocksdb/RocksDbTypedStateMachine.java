@@ -3,12 +3,14 @@ package io.raftkit.storage.rocksdb;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 
 /**
  * A {@link RocksDbStateMachine} whose commands, queries and results are values. Give the node {@code
@@ -19,7 +21,7 @@ import java.time.Duration;
  * @param <R> the results of both
  */
 public abstract class RocksDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, Verifiable, AutoCloseable {
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, Verifiable, AutoCloseable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -35,6 +37,12 @@ public abstract class RocksDbTypedStateMachine<C, Q, R>
     @Override
     public Verifier verifier() {
         return state.verifier();
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        state.listRows(rows);
+        return true;
     }
 
     @Override

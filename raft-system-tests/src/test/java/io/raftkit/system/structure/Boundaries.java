@@ -62,12 +62,7 @@ public final class Boundaries {
             Map.entry("raft-transport-netty", Set.of("libraries.Library")),
             Map.entry(
                     "raft-storage-mapdb",
-                    Set.of(
-                            "damage.*",
-                            "libraries.Library",
-                            "store.MarkedLog",
-                            "store.SharedDisk",
-                            "store.SharedStore")),
+                    Set.of("damage.*", "libraries.Library", "store.IdleMark", "store.SharedDisk", "store.SharedStore")),
             Map.entry("raft-storage-rocksdb", Set.of("damage.*")),
             Map.entry("raft-snapshot", Set.of("damage.*", "libraries.Library")),
             Map.entry(
@@ -81,6 +76,8 @@ public final class Boundaries {
                     "raft-server",
                     Set.of(
                             "damage.*",
+                            "runtime.identity.*",
+                            "runtime.session.ImportedState",
                             "client.access.*",
                             "client.admin.*",
                             "client.backup.*",

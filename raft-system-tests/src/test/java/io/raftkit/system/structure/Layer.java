@@ -40,7 +40,20 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
     static final Layer SERVER = layer(
-            "server..", MODEL, ERROR, SPI, DAMAGE, API, RECOVERY, MEMORY, NETTY, CLIENT, MAPDB, SNAPSHOT, METRICS);
+            "server..",
+            MODEL,
+            ERROR,
+            SPI,
+            DAMAGE,
+            RUNTIME,
+            API,
+            RECOVERY,
+            MEMORY,
+            NETTY,
+            CLIENT,
+            MAPDB,
+            SNAPSHOT,
+            METRICS);
     static final Layer COORDINATION =
             layer("coordination", SERVER, MODEL, ERROR, SPI, API, TYPED, NETTY, MAPDB, SNAPSHOT);
     static final Layer STARTER =

@@ -27,7 +27,7 @@ import io.raftkit.storage.mapdb.segment.SegmentFile;
 import io.raftkit.storage.mapdb.segment.SegmentFiles;
 import io.raftkit.storage.mapdb.segment.SegmentVerifier;
 import io.raftkit.storage.mapdb.segment.SegmentWriter;
-import io.raftkit.store.MarkedLog;
+import io.raftkit.store.IdleMark;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the log to segments: {@link #sync} writes all changes since the previous sync as a single batch to the active
  * segment. A new segment is begun when the batch does not fit there.
  */
-public final class SegmentedLog implements BlockingLog, MarkedLog, Verifiable {
+public final class SegmentedLog implements BlockingLog, IdleMark, Verifiable {
     private static final long NONE = -1;
 
     private final StoreDirectory directory;

@@ -174,7 +174,7 @@ public final class ActiveSegment {
         }
     }
 
-    /** See {@link io.raftkit.store.MarkedLog#needsMark}. */
+    /** See {@link io.raftkit.store.IdleMark#needsMark}. */
     public boolean needsMark() {
         return isUnmarked;
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
  * A log that takes an invalid last batch for a torn write, unless a later write proves that it was durable. An idle log
  * has no later write, so its store asks for a mark within a second. Called while no change waits for a sync.
  */
-public interface MarkedLog {
+public interface IdleMark {
     /** Whether only a mark can prove that the last batch is durable. */
     boolean needsMark();
 
