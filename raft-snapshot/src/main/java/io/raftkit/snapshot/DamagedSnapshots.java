@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -44,6 +45,14 @@ final class DamagedSnapshots extends DamageRecord {
             LOG.warn("Ignoring a snapshot: {}", damage.getMessage());
             report(String.valueOf(damage.getMessage()));
         }
+    }
+
+    /** The log may be compacted up to the newest of the files that the store has seen, so its loss is damage. */
+    synchronized void requireNewest(Set<Path> seen) {
+        seen.stream()
+                .max(Comparator.naturalOrder())
+                .filter(file -> isWatched() && Files.notExists(file) && damaged.add(file))
+                .ifPresent(file -> report(file + " is missing"));
     }
 
     /** The file is deleted or replaced. */

@@ -322,6 +322,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
             files.syncAgain();
             isSynced = true;
         }
+        damaged.requireNewest(inspected.keySet());
         deleteUnusedLinks();
     }
 

@@ -11,12 +11,14 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogStore.Context;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** A log store as a node sees it: refuses a barred log, and hides and keeps an inherited incarnation. */
-public final class MarkedLog implements LogStore, RiskSource {
+public final class MarkedLog implements LogStore, RiskSource, Verifiable {
     /** Examines a log after it is opened, and before anything is written. */
     @FunctionalInterface
     public interface Check {
@@ -88,6 +90,11 @@ public final class MarkedLog implements LogStore, RiskSource {
     @Override
     public boolean isDurable() {
         return store.isDurable();
+    }
+
+    @Override
+    public Verifier verifier() {
+        return Verifiable.of(store);
     }
 
     @Override

@@ -121,4 +121,23 @@ class DamagedSnapshotTest {
             assertThat(DamageRecord.setAsideIn(snapshots())).hasSize(DamageRecord.MAX_SET_ASIDE);
         }
     }
+
+    @Test
+    void aDeletedSnapshotIsWrittenAgainAndADamagedLogIsCompacted() throws IOException {
+        try (NodesOnDisk nodes = new NodesOnDisk(root, Kept.ON_HEAP, "n1")) {
+            nodes.snapshot("n1");
+            Path file = files(snapshots(), ".raft").get(0);
+            Files.delete(file);
+            nodes.cluster.pass(Duration.ofSeconds(70));
+            assertThat(file).exists();
+            assertThat(damage(nodes.cluster.leader())).isEmpty();
+
+            nodes.outgrowLog();
+            flipValue(root.resolve("n1/log"));
+            nodes.awaitMended(nodes.cluster.leader());
+            nodes.stop("n1");
+            nodes.start("n1");
+            assertThat(nodes.read("n1")).isEqualTo("VALUE");
+        }
+    }
 }
