@@ -1,5 +1,6 @@
 package io.raftkit.host;
 
+import io.raftkit.damage.StateDamage;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.HardState;
@@ -124,7 +125,8 @@ final class ReplicaOpener {
         boolean joins = members.joinAs() != null && plan.filling() == null;
         NodeRuntime node;
         try {
-            StateMachine machine = open(plan.stateMachine(), () -> directory().state(group, incarnation));
+            StateMachine machine = StateDamage.open(
+                    () -> open(plan.stateMachine(), () -> directory().state(group, incarnation)));
             AutoCloseable owned =
                     plan.stateMachine() instanceof GroupPlan.InDirectory && machine instanceof AutoCloseable closeable
                             ? closeable

@@ -51,6 +51,8 @@ interface NodeComponent extends StartedNode {
 
     HealthWatch healthWatch();
 
+    DamageWatch damageWatch();
+
     VersionCheck versionCheck();
 
     SnapshotSender snapshotSender();
