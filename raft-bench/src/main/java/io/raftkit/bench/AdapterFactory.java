@@ -31,7 +31,7 @@ public interface AdapterFactory {
         throw new UnsupportedOperationException(getClass().getName() + " has no log store");
     }
 
-    /** Opens the snapshots of a node. */
+    /** Opens the snapshots of a node. The benchmark claims them. */
     default SnapshotStore snapshots(NodeId node, Path directory) throws Exception {
         throw new UnsupportedOperationException(getClass().getName() + " has no snapshot store");
     }

@@ -3,6 +3,8 @@ package io.raftkit.bench.micro;
 import io.raftkit.bench.cluster.AdapterKind;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
 import io.raftkit.model.Snapshot;
@@ -15,6 +17,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -56,10 +59,12 @@ public class SnapshotBenchmark extends DiskSuite {
     private Snapshot written;
     private long index;
 
-    /** Writes the first snapshot to read. */
+    /** Opens the store as a node does, and writes the first snapshot to read. */
     @Override
     void prepare(Path fresh) throws Exception {
         store = closing(AdapterKind.SNAPSHOTS.factory(snapshots).snapshots(SELF, fresh));
+        store.claim(GroupId.DEFAULT, SELF);
+        store.recordIncarnation(new Incarnation(UUID.randomUUID()));
         new Random(1).nextBytes(piece);
         written = write();
     }
