@@ -20,7 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class OwnAdapterBenchmarkIT {
     private static final Path ROOT = Path.of("").toAbsolutePath().resolveSibling(".");
-    private static final String MODEL = "raft-examples/src/main/java/io/raftkit/examples/filelog/";
+    private static final String MODEL = "raft-examples/src/main/java/io/raftkit/examples/";
+    private static final List<String> COPIED = List.of(
+            "filelog/FileLog.java",
+            "filelog/FileSnapshots.java",
+            "jdbc/Database.java",
+            "jdbc/JdbcLog.java",
+            "jdbc/JdbcSnapshots.java",
+            "jdbc/Sql.java",
+            "jdbc/Sqlite.java");
     private static final String PACKAGE = "package com.example;\n";
 
     /** The tutorial's project has other modules. */
@@ -46,11 +54,17 @@ class OwnAdapterBenchmarkIT {
                 .replace("</plugins>", EXEC + "</plugins>");
         assertThat(pom).contains("raft-bench").doesNotContain("raft-server");
         SeparateMaven.write(project.resolve("pom.xml"), pom);
-        for (String file : List.of("FileLog.java", "FileSnapshots.java")) {
+        for (String file : COPIED) {
             String copy = Files.readString(ROOT.resolve(MODEL + file)).replaceFirst("package .*\n", PACKAGE);
-            SeparateMaven.write(project.resolve("src/main/java/com/example/" + file), copy);
+            SeparateMaven.write(
+                    project.resolve("src/main/java/com/example/" + Path.of(file).getFileName()), copy);
         }
         SeparateMaven.write(project.resolve("src/test/java/com/example/FileAdapters.java"), listing("java"));
+        String onSqlite = listing("java")
+                .replace("FileAdapters", "SqliteAdapters")
+                .replace("FileLog.open", "Sqlite.log")
+                .replace("new FileSnapshots", "Sqlite.snapshots");
+        SeparateMaven.write(project.resolve("src/test/java/com/example/SqliteAdapters.java"), onSqlite);
         SeparateMaven maven = new SeparateMaven(
                 directory,
                 List.of(
@@ -69,6 +83,7 @@ class OwnAdapterBenchmarkIT {
 
         assertThat(printed)
                 .containsPattern("log=com.example.FileAdapters +\\| throughput +\\| +[1-9][0-9,.]* requests/s")
+                .containsPattern("log=com.example.SqliteAdapters +\\| throughput +\\| +[1-9][0-9,.]* requests/s")
                 .containsPattern("log=mapdb +\\| throughput +\\| +[1-9][0-9,.]* requests/s");
         assertThat(project.resolve("jmh-result.json")).content().contains("\"machine\"", "\"cpuTime\"");
         assertThat(project.resolve("target/bench-data")).isEmptyDirectory();

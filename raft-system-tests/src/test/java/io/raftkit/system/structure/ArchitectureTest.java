@@ -229,6 +229,8 @@ class ArchitectureTest {
                 .doNotHaveFullyQualifiedName("io.raftkit.cli.backup.ProgressBar") // the commands print through picocli
                 .and()
                 .doNotHaveFullyQualifiedName("io.raftkit.server.ServerMain")
+                .and()
+                .doNotHaveFullyQualifiedName("io.raftkit.testkit.contract.GapReport") // a test may have no logger
                 .should(ACCESS_STANDARD_STREAMS)
                 .check(LIBRARIES);
     }

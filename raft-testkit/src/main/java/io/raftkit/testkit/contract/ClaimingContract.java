@@ -113,7 +113,7 @@ abstract class ClaimingContract extends RunnerCheck {
 
     @Test
     void aStoreAlwaysGivesTheSameAnswerWhetherItIsDurable() throws IOException {
-        boolean whileOpen = opened.isDurable();
+        boolean whileOpen = inspected(opened).isDurable();
         opened.close();
         boolean afterClose = opened.isDurable();
         opened = open();
@@ -163,6 +163,9 @@ abstract class ClaimingContract extends RunnerCheck {
         checkIncarnation(restored, Incarnation.UNKNOWN);
         Snapshot written = ExpectedSnapshot.take(opened, 10, 100).snapshot();
         boolean records = !opened.incarnationOf(written).equals(Incarnation.UNKNOWN);
+        if (!records) {
+            gapsOfAdapter.add("incarnationOf(): the store does not return the recorded incarnation");
+        }
         reopen();
         opened.recordIncarnation(receiver);
         checkIncarnation(written, records ? writer : Incarnation.UNKNOWN);
@@ -247,9 +250,6 @@ abstract class ClaimingContract extends RunnerCheck {
     }
 
     private void checkUnharmed(ExpectedSnapshot own) throws IOException {
-        UNHARMED.check(
-                opened.latest().equals(Optional.of(own.snapshot())),
-                "Expected " + own + " as the latest, found " + opened.latest());
-        own.checkReadable(UNHARMED, opened);
+        own.checkLatest(UNHARMED, opened);
     }
 }

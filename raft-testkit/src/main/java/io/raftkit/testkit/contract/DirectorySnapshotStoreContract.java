@@ -91,6 +91,13 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         return open(place("snapshots"));
     }
 
+    @Override
+    List<String> gapsOfContract() {
+        return worksOnAnyFileSystem()
+                ? List.of(KILLS, HUGE_STATES)
+                : List.of(KILLS, "syncs, power failures and full disks: the store needs real files", HUGE_STATES);
+    }
+
     @Test
     void aStoreThatKeepsFilesSaysThatItIsDurable() {
         DURABLE.check(opened.isDurable(), "isDurable() is false, so a node never compacts a durable log");
@@ -257,6 +264,15 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         CLEANS_UP.check(
                 files.size() <= usual,
                 "Expected at most " + usual + " files after a crash and another snapshot, found " + files);
+
+        if (kept() < SnapshotLeaks.MAX_ROUNDS) {
+            var gauge = new SnapshotLeaks.Gauge(() -> countFiles(left), "files", 0);
+            new SnapshotLeaks(() -> claimed(open(left)), gauge, 70_000).checkWhileOpen();
+        }
+    }
+
+    private static long countFiles(Path directory) throws IOException {
+        return DirectoryImage.of(directory).files().size();
     }
 
     @Test

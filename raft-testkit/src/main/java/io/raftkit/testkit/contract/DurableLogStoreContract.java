@@ -67,6 +67,11 @@ public abstract class DurableLogStoreContract extends LogStoreContract {
         return disk.files().changes();
     }
 
+    @Override
+    List<String> gapsOfContract() {
+        return List.of(LogStoreKillContract.NEEDED);
+    }
+
     @Test
     public final void everythingAcknowledgedSurvivesACrashAtEveryChangeOfTheDisk() {
         long changes = changesOfTheScript();

@@ -145,6 +145,11 @@ public abstract class DurableStateMachineContract extends StateMachineContract {
         return source.captured();
     }
 
+    @Override
+    List<String> gapsOfContract() {
+        return usesRealFiles() ? List.of("syncs and power failures: the state needs real files") : List.of();
+    }
+
     @Test
     public final void aCommitSurvivesACrashAtEveryChangeOfTheDisk() {
         if (usesRealFiles()) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.zip.CRC32C;
@@ -70,6 +71,13 @@ record ExpectedSnapshot(Snapshot snapshot, Bytes state) {
     /** A snapshot of {@code state}, with the length and checksum that a store computes. */
     static ExpectedSnapshot of(SnapshotMetadata metadata, Bytes state) {
         return new ExpectedSnapshot(new Snapshot(metadata, state.length(), crc32c(state)), state);
+    }
+
+    /** Checks that this is the store's latest snapshot, and readable. */
+    void checkLatest(Guarantee guarantee, SnapshotStore store) throws IOException {
+        Optional<Snapshot> latest = store.latest();
+        guarantee.check(latest.equals(Optional.of(snapshot)), "Expected " + this + " as the latest, found " + latest);
+        checkReadable(guarantee, store);
     }
 
     /** Checks that the store returns the state as it was written. */

@@ -96,6 +96,13 @@ public abstract class LogStoreContract extends RunnerCheck {
         return log;
     }
 
+    @Override
+    List<String> gapsOfContract() {
+        return List.of(
+                LogStoreKillContract.NEEDED,
+                "syncs, power failures, full disks and damage: DurableLogStoreContract checks them for files");
+    }
+
     @AfterEach
     void closeAll() {
         logs.forEach(LogStoreUnderTest::closeQuietly);
@@ -130,7 +137,7 @@ public abstract class LogStoreContract extends RunnerCheck {
         try (store) {
             answers.add(store.isDurable());
             store.recover(new LogStore.Context(GroupId.DEFAULT, SELF, new ManualEventLoop()));
-            answers.add(store.isDurable());
+            answers.add(inspected(store).isDurable());
         }
         assertThat(answers)
                 .as("isDurable() never changes: it is the same before recover(), after it and after close()")
@@ -371,6 +378,26 @@ public abstract class LogStoreContract extends RunnerCheck {
         append(log, List.of(LogEntry.of(new LogId(1, 1), EntryType.COMMAND, 1, Bytes.wrap(payload)), entry(1, 2)));
         log.checkReads("after an entry of 4 MiB");
         reopen(log);
+    }
+
+    @Test
+    void aLongLogIsWrittenAtOnceAndRecoveredWhole() {
+        new LogSizeChecks(newLog()).manyEntries();
+    }
+
+    @Test
+    void aWriteOfManyLargeEntriesIsKept() {
+        new LogSizeChecks(newLog()).manyBytes();
+    }
+
+    @Test
+    void indexesAndTermsMayExceed32Bits() {
+        new LogSizeChecks(newLog()).largeNumbers();
+    }
+
+    @Test
+    void unusualVotesAndEmptyEntriesAreKept() {
+        new LogSizeChecks(newLog()).unusualValues();
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.raftkit.testkit.contract;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,20 +7,17 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.LogStore;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,12 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
  * creates an instance, too. {@code -Draftkit.kills=1000} sets the number of kills; the default is 30.
  */
 public abstract class LogStoreKillContract extends RunnerCheck {
-    private static final int KILLS = 30;
+    static final String NEEDED = "a killed process, and the lock against other processes: see LogStoreKillContract";
+    static final String SYNCS = "syncs: unsynced data survives a kill, but not a power failure. "
+            + "Make sure that a database is set to sync each commit";
+
     private static final int MAX_ROUNDS = 10;
     private static final int MAX_LIFETIME_MICROS = 300_000;
-    private static final int TIMEOUT_SECONDS = 120;
-    private static final String STARTS =
-            "the child process opens its store within " + TIMEOUT_SECONDS + " s. Its errors: ";
 
     @TempDir
     private Path parent;
@@ -50,29 +46,57 @@ public abstract class LogStoreKillContract extends RunnerCheck {
     /** Creates a store in {@code directory}, which exists; the test calls its {@code recover}. */
     protected abstract LogStore open(Path directory);
 
+    @Override
+    List<String> gapsOfContract() {
+        return List.of(SYNCS);
+    }
+
     @Test
     public final void nothingAcknowledgedIsLostWhenTheProcessIsKilled() throws Exception {
         Path directory = Files.createDirectory(parent.resolve("store"));
         Random lifetimes = new Random(7);
         LogModel log = LogModel.EMPTY;
         long acknowledged = 0;
-        int kills = Integer.getInteger("raftkit.kills", KILLS);
+        int kills = ChildProcess.kills();
         // On a busy machine some children are killed before their first write.
         for (int seed = 0; seed < kills || (acknowledged <= kills && seed < MAX_ROUNDS * kills); seed++) {
-            WriterHistory history = new WriterHistory(log, seed);
-            readUntilKilled(start(directory, seed), lifetimes.nextInt(MAX_LIFETIME_MICROS), history);
-            log = verify(directory, history);
+            WriterHistory history;
+            try (ChildProcess child = new ChildProcess(LogWriterProcess.class, this, directory, seed)) {
+                LogModel atStart = log.from(Long.parseLong(child.firstReport()));
+                String last =
+                        child.killAfter(lifetimes.nextInt(MAX_LIFETIME_MICROS)).orElse("0");
+                history = new WriterHistory(atStart, seed, Long.parseLong(last));
+            }
+            log = verify(directory, history.check(), "after kill " + seed);
             acknowledged += history.acknowledged();
         }
         assertThat(acknowledged).as("writes that were acknowledged").isGreaterThan(kills);
     }
 
+    /** A kill at a random moment rarely finds a change that only the next one commits. */
+    @Test
+    void eachKindOfWriteSurvivesAKillDirectlyAfterIt() throws IOException {
+        Path directory = Files.createDirectory(parent.resolve("store"));
+        LogModel log = LogModel.EMPTY;
+        Set<String> incarnations = new HashSet<>();
+        for (int step = 0; step < LogWriterProcess.OneWrite.KINDS.size(); step++) {
+            try (ChildProcess child = new ChildProcess(LogWriterProcess.OneWrite.class, this, directory, step)) {
+                incarnations.add(child.firstReport());
+            }
+            LogOperation done = LogWriterProcess.OneWrite.KINDS.get(step);
+            RecoveryCheck check = new RecoveryCheck(List.of(done.after(log)), List.of(log), 0);
+            log = verify(directory, check, "after " + done + " and a kill");
+        }
+        assertThat(incarnations)
+                .as("a store keeps its incarnation after a kill")
+                .hasSize(1);
+    }
+
     @Test
     public final void aDirectoryThatAnotherProcessUsesIsRefused() throws Exception {
         Path directory = Files.createDirectory(parent.resolve("store"));
-        Process child = start(directory, 1);
-        try (BufferedReader output = output(child)) {
-            assertThat(output.readLine()).as(STARTS + errors()).isNotNull();
+        try (ChildProcess child = new ChildProcess(LogWriterProcess.class, this, directory, 1)) {
+            child.firstReport();
             LogStore second = open(directory);
             assertThatThrownBy(
                             () -> second.recover(context()),
@@ -81,70 +105,17 @@ public abstract class LogStoreKillContract extends RunnerCheck {
                     .isInstanceOf(StorageException.class);
             CrashableLogStore.closeQuietly(second);
             assertThat(child.isAlive()).as("the first process continues").isTrue();
-        } finally {
-            child.destroyForcibly().waitFor();
         }
         try (LogStore next = open(directory)) {
             assertThat(next.recover(context()).incarnation()).isNotNull();
         }
     }
 
-    /** Starts a child, which is killed at the latest after {@link #TIMEOUT_SECONDS}. */
-    private Process start(Path directory, int seed) throws IOException {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LogWriterProcess.class.getName(),
-                        getClass().getName(),
-                        directory.toString(),
-                        String.valueOf(seed))
-                .redirectError(parent.resolve("errors").toFile())
-                .start();
-        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS).execute(child.toHandle()::destroyForcibly);
-        return child;
-    }
-
-    private String errors() throws IOException {
-        return Files.readString(parent.resolve("errors"));
-    }
-
-    private static BufferedReader output(Process child) {
-        return new BufferedReader(new InputStreamReader(child.getInputStream(), UTF_8));
-    }
-
-    private void readUntilKilled(Process child, int lifetimeMicros, WriterHistory history) throws Exception {
-        AtomicBoolean killed = new AtomicBoolean();
-        try (BufferedReader output = output(child)) {
-            String line = output.readLine();
-            assertThat(line).as(STARTS + errors()).isNotNull();
-            CompletableFuture.delayedExecutor(lifetimeMicros, TimeUnit.MICROSECONDS)
-                    .execute(() -> {
-                        killed.set(true);
-                        // Through its handle: {@code Process.destroyForcibly} would close the stream, and the output
-                        // that is
-                        // left must be read.
-                        child.toHandle().destroyForcibly();
-                    });
-            while (line != null && line.endsWith(LogWriterProcess.LINE_END)) {
-                history.readLine(line.substring(0, line.length() - LogWriterProcess.LINE_END.length()));
-                line = output.readLine();
-            }
-        } finally {
-            child.destroyForcibly().waitFor();
-        }
-        assertThat(killed.get())
-                .as("the child process runs until it is killed. Its errors: " + errors())
-                .isTrue();
-    }
-
-    private LogModel verify(Path directory, WriterHistory history) {
-        String when = "after kill " + history.seed();
+    private LogModel verify(Path directory, RecoveryCheck check, String when) {
         LogStore store = open(directory);
         try (store) {
             RecoveredLog recovered = store.recover(context());
             LogModel found = LogModel.read(store, recovered, when);
-            RecoveryCheck check = history.check();
             return check.match(found).orElseThrow(() -> new AssertionError(when + ": " + check.explain(found)));
         } catch (StorageException e) {
             throw new AssertionError(when + ": a store must open without help after its process was killed", e);
@@ -159,36 +130,8 @@ public abstract class LogStoreKillContract extends RunnerCheck {
      * The operations of a {@link LogWriterProcess}, as far as its output tells: they follow from the log that it
      * started with and from its seed.
      */
-    private static final class WriterHistory {
+    private record WriterHistory(LogModel log, long seed, long acknowledged) {
         private static final int MAX_REMEMBERED = 500;
-
-        private final long seed;
-        private LogModel log;
-        private long acknowledged;
-
-        /** The operations on {@code log}. */
-        WriterHistory(LogModel log, long seed) {
-            this.log = log;
-            this.seed = seed;
-        }
-
-        long seed() {
-            return seed;
-        }
-
-        /** The number of writes that were acknowledged. */
-        long acknowledged() {
-            return acknowledged;
-        }
-
-        /** Takes a line of output: first the base of the log, then the number of each write that became durable. */
-        void readLine(String line) {
-            if (line.startsWith(LogWriterProcess.BASE_PREFIX)) {
-                log = log.from(Long.parseLong(line.substring(LogWriterProcess.BASE_PREFIX.length())));
-            } else {
-                acknowledged = Long.parseLong(line);
-            }
-        }
 
         /** The logs that the store may contain now. */
         RecoveryCheck check() {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class LogStoreUnderTest {
     static final NodeId SELF = NodeId.of("n1");
     private static final int MOST_REMEMBERED = 500;
+    private static final int MOST_SHOWN = 200;
 
     private final GroupId group;
     private final Supplier<ManualEventLoop> loops;
@@ -214,8 +215,15 @@ final class LogStoreUnderTest {
         List<LogEntry> expected = current().after(from);
         if (!found.equals(expected)) {
             throw new AssertionError(when + ": read() does not return the written entries after " + from + ": expected "
-                    + expected + ", found " + found);
+                    + shown(expected) + ", found " + shown(found));
         }
+    }
+
+    private static String shown(List<LogEntry> entries) {
+        return entries.size() <= MOST_SHOWN
+                ? entries.toString()
+                : entries.size() + " entries from " + entries.get(0).id() + " to "
+                        + entries.get(entries.size() - 1).id();
     }
 
     /** Closes the store if there is one, and ignores failures. */

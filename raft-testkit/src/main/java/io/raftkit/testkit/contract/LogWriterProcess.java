@@ -2,14 +2,15 @@ package io.raftkit.testkit.contract;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.HardState;
+import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.spi.LogStore;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import io.raftkit.spi.LogWrite;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -17,67 +18,64 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process that {@link LogStoreKillContract} kills: performs random operations and prints the number of each write
- * that became durable.
+ * The process that {@link LogStoreKillContract} kills: reports the index of the log's base, performs random
+ * operations, and reports the number of each write that became durable.
  */
-final class LogWriterProcess {
+final class LogWriterProcess implements ChildProcess.Program {
     /** The maximum number of writes that are not acknowledged yet. */
     static final int IN_FLIGHT = 8;
 
-    /** Begins the first line, which ends with the index of the log's base. */
-    static final String BASE_PREFIX = "begins after ";
-
-    /** Ends every complete line, so that a line cut short by the kill is recognized. */
-    static final String LINE_END = ".";
-
-    private final LogStore store;
-    private final PrintStream parent =
-            new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
     private final Semaphore room = new Semaphore(IN_FLIGHT);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-    private LogWriterProcess(LogStore store) {
-        this.store = store;
+    /** Performs one write, and reports the log's incarnation when the write is durable. */
+    static final class OneWrite implements ChildProcess.Program {
+        static final List<LogOperation> KINDS = List.of(
+                new LogOperation.Write(
+                        new LogWrite(new HardState(1, LogStoreUnderTest.SELF), LogWrite.NO_TRUNCATION, List.of())),
+                new LogOperation.Write(LogWrite.append(LogWorkload.entries(1, 1, 3))),
+                new LogOperation.Write(new LogWrite(null, 1, List.of())),
+                new LogOperation.Reset(new LogId(1, 9)));
+
+        @Override
+        public void run(RunnerCheck contract, Path directory, int kind) throws IOException {
+            LogStore store = ((LogStoreKillContract) contract).open(directory);
+            RecoveredLog recovered = recover(store);
+            KINDS.get(kind).on(store).toCompletableFuture().join();
+            ChildProcess.report(recovered.incarnation());
+            ChildProcess.awaitKill(store);
+        }
     }
 
-    /**
-     * Writes until the process is killed.
-     *
-     * @param arguments the class of the contract, the directory, and the seed
-     */
-    public static void main(String[] arguments) throws ReflectiveOperationException, InterruptedException {
-        var constructor = Class.forName(arguments[0])
-                .asSubclass(LogStoreKillContract.class)
-                .getDeclaredConstructor();
-        constructor.setAccessible(true);
-        LogStore store = constructor.newInstance().open(Path.of(arguments[1]));
-        new LogWriterProcess(store).write(new SplittableRandom(Long.parseLong(arguments[2])));
-    }
-
-    private void write(SplittableRandom random) throws InterruptedException {
-        RandomLogOperations operations = new RandomLogOperations(random);
-        RecoveredLog recovered = store.recover(
+    private static RecoveredLog recover(LogStore store) {
+        return store.recover(
                 new LogStore.Context(GroupId.DEFAULT, LogStoreUnderTest.SELF, new ThreadEventLoops().open("disk")));
-        LogModel log = LogModel.read(store, recovered, "in the child");
-        print(BASE_PREFIX + log.base().index());
+    }
+
+    @Override
+    public void run(RunnerCheck contract, Path directory, int seed) throws InterruptedException {
+        LogStore store = ((LogStoreKillContract) contract).open(directory);
+        RandomLogOperations operations = new RandomLogOperations(new SplittableRandom(seed));
+        LogModel log = LogModel.read(store, recover(store), "in the child");
+        ChildProcess.report(log.base().index());
         long compacted = log.base().index();
         long number = 0;
         while (true) {
             LogOperation next = operations.next(log, compacted);
             if (next instanceof LogOperation.Compact compact) {
                 compacted = Math.max(compacted, compact.upTo().index());
-                compactWhenAllIsDurable(compact);
+                compactWhenAllIsDurable(store, compact);
             } else {
                 number++;
                 acquire(1);
-                printWhenDurable(number, next.on(store));
+                reportWhenDurable(number, next.on(store));
                 log = next.after(log);
                 compacted = Math.max(compacted, log.base().index());
             }
         }
     }
 
-    private void compactWhenAllIsDurable(LogOperation.Compact compact) throws InterruptedException {
+    private void compactWhenAllIsDurable(LogStore store, LogOperation.Compact compact) throws InterruptedException {
         acquire(IN_FLIGHT);
         var unused = compact.on(store);
         room.release(IN_FLIGHT);
@@ -91,18 +89,14 @@ final class LogWriterProcess {
         }
     }
 
-    private void printWhenDurable(long number, CompletionStage<Void> stage) {
+    private void reportWhenDurable(long number, CompletionStage<Void> stage) {
         var unused = stage.whenComplete((done, problem) -> {
             if (problem == null) {
-                print(String.valueOf(number));
+                ChildProcess.report(number);
             } else {
                 failure.compareAndSet(null, problem);
             }
             room.release();
         });
-    }
-
-    private void print(String what) {
-        parent.println(what + LINE_END);
     }
 }

@@ -65,6 +65,7 @@ abstract class ReceivingContract extends ClaimingContract {
             reopen();
             isLatest(RECEIVED, sent);
         }
+        new LargeSnapshot(this).checkReceiving();
     }
 
     /** Appends the bytes that are still missing, in pieces. */
@@ -76,10 +77,7 @@ abstract class ReceivingContract extends ClaimingContract {
     }
 
     private void isLatest(Guarantee guarantee, ExpectedSnapshot expected) throws IOException {
-        guarantee.check(
-                opened.latest().filter(expected.snapshot()::equals).isPresent(),
-                "Expected " + expected + " as the latest, found " + opened.latest());
-        expected.checkReadable(guarantee, opened);
+        expected.checkLatest(guarantee, opened);
     }
 
     @Test

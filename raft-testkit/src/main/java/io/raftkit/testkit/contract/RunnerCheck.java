@@ -1,10 +1,33 @@
 package io.raftkit.testkit.contract;
 
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.junit.jupiter.api.extension.ExtendWith;
+
 /**
- * Fails under a test runner that would find no test in a contract and report success. Surefire 2, the default of Maven
- * before 3.9, is such a runner: it ignores JUnit's annotations, but calls methods by their names in public classes.
+ * The root of all contracts. Keeps a run from seeming to prove more than it does: it ends with a {@link GapReport}.
+ *
+ * <p>Fails under a test runner that would find no test in a contract and report success. Surefire 2, the default of
+ * Maven before 3.9, is such a runner: it ignores JUnit's annotations, but calls methods by their names in public
+ * classes.
  */
+@ExtendWith(GapReport.class)
 abstract class RunnerCheck {
+    /** The properties that a test could not check for this adapter. */
+    final Set<String> gapsOfAdapter = new CopyOnWriteArraySet<>();
+
+    /** The properties that this contract cannot check. */
+    List<String> gapsOfContract() {
+        return List.of();
+    }
+
+    /** Notes the methods that wrappers in {@code adapter} drop, and returns it. */
+    final <T> T inspected(T adapter) {
+        gapsOfAdapter.addAll(Wrappers.droppedIn(adapter));
+        return adapter;
+    }
+
     /** Called by Surefire 2 only, because it has no annotation. */
     public void testNeedsSurefire3() {
         throw new IllegalStateException("no test of " + getClass().getName()

@@ -27,6 +27,11 @@ import org.junit.jupiter.api.Test;
  * violated.
  */
 public abstract class SnapshotStoreContract extends ReceivingContract {
+    static final String KILLS =
+            "a killed process, the lock against other processes, and leaked space: see SnapshotStoreKillContract";
+    static final String HUGE_STATES =
+            "states above " + LargeSnapshot.MIB + " MiB, such as those beyond 2 GiB or the heap";
+
     static final Guarantee READS_BACK = new Guarantee("a committed snapshot is read back exactly as it was written");
     static final Guarantee LATEST = new Guarantee("latest() returns the committed snapshot with the highest index");
     static final Guarantee ATOMIC = new Guarantee("a snapshot is visible only after commit()");
@@ -69,6 +74,14 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
         return 2;
     }
 
+    @Override
+    List<String> gapsOfContract() {
+        return List.of(
+                KILLS,
+                "syncs, power failures, full disks and damage: DirectorySnapshotStoreContract checks them for files",
+                HUGE_STATES);
+    }
+
     @Test
     public final void aNewStoreHasNoSnapshot() {
         LATEST.check(latest().isEmpty(), "No snapshot was committed, but latest() returns " + latest());
@@ -77,7 +90,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
     @Test
     public final void aCommittedSnapshotIsTheLatestAndIsReadBackAsItWasWritten() throws IOException {
         long index = 0;
-        for (int length : new int[] {0, 1, 8191, 8192, 65_535, 65_536, 65_537, 300_000}) {
+        for (int length : new int[] {0, 1, 8191, 8192, 65_535, 65_536, 65_537, 300_000, 1 << 20}) {
             ExpectedSnapshot taken = take(++index, length);
             checkLatest(taken);
             taken.checkReadable(READS_BACK, opened);
@@ -134,6 +147,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
                     source.read() == (bytes[136_000] & 0xff),
                     "A single byte that was read differs from the one that was written");
         }
+        new LargeSnapshot(this).checkWriting();
     }
 
     @Test

@@ -418,6 +418,6 @@ public abstract class StateMachineContract extends RunnerCheck {
     }
 
     private StateMachineUnderTest machine() {
-        return new StateMachineUnderTest(create());
+        return new StateMachineUnderTest(inspected(create()));
     }
 }

@@ -130,6 +130,11 @@ public abstract class TransportContract extends RunnerCheck {
         LockSupport.parkNanos(MessageExchange.POLL_NANOS);
     }
 
+    @Override
+    List<String> gapsOfContract() {
+        return List.of("slow or lossy networks, encryption and authentication");
+    }
+
     @AfterEach
     final void closeAndLookForBreaches() {
         peers.forEach(TransportPeer::close);
@@ -457,7 +462,7 @@ public abstract class TransportContract extends RunnerCheck {
     }
 
     private TransportPeer started(Endpoint self, List<Endpoint> hints) {
-        TransportPeer peer = new TransportPeer(self, create(self), deliveries);
+        TransportPeer peer = new TransportPeer(self, inspected(create(self)), deliveries);
         peers.add(peer);
         return peer.start(hints);
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -38,12 +39,22 @@ record ContractRun(int passed, List<Failure> failures) {
         return of(selectMethod(contract, check));
     }
 
+    /** Runs one of the checks, and returns the report of what was not checked. */
+    static String gapsOf(Class<?> contract, String check) {
+        return run(selectMethod(contract, check)).gaps;
+    }
+
     private static ContractRun of(DiscoverySelector checks) {
+        Results results = run(checks);
+        return new ContractRun(results.passed, List.copyOf(results.failures));
+    }
+
+    private static Results run(DiscoverySelector checks) {
         LauncherDiscoveryRequest request =
                 LauncherDiscoveryRequestBuilder.request().selectors(checks).build();
         Results results = new Results();
         LauncherFactory.create().execute(request, results);
-        return new ContractRun(results.passed, List.copyOf(results.failures));
+        return results;
     }
 
     /** What the failed checks said. */
@@ -54,6 +65,12 @@ record ContractRun(int passed, List<Failure> failures) {
     private static final class Results implements TestExecutionListener {
         private final List<Failure> failures = new ArrayList<>();
         private int passed;
+        private String gaps = "";
+
+        @Override
+        public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
+            gaps = entry.getKeyValuePairs().getOrDefault("not checked", gaps);
+        }
 
         @Override
         public void executionFinished(TestIdentifier test, TestExecutionResult result) {

@@ -1,0 +1,150 @@
+package io.raftkit.testkit.contract;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ref.Reference;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A JVM that uses a store until a contract kills it. Its reports share standard output with the store's own logging, so
+ * each has a mark at both ends, and is written in one call.
+ */
+final class ChildProcess implements AutoCloseable {
+    private static final int KILLS = 30;
+    private static final int TIMEOUT_SECONDS = 120;
+    private static final String MARK = "~raftkit~";
+    private static final Pattern REPORT = Pattern.compile(MARK + "(.*)" + MARK);
+    private static final FileOutputStream PARENT = new FileOutputStream(FileDescriptor.out);
+
+    /** The work of a child. Has a constructor without arguments. Never returns. */
+    interface Program {
+        void run(RunnerCheck contract, Path directory, int number) throws Exception;
+    }
+
+    private final Process process;
+    private final BufferedReader output;
+    private final Path errors;
+    private volatile boolean isKilled;
+
+    /** Starts a child, which is killed at the latest after {@link #TIMEOUT_SECONDS}. */
+    ChildProcess(Class<? extends Program> program, RunnerCheck contract, Path directory, int number)
+            throws IOException {
+        errors = directory.resolveSibling("errors");
+        process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+IgnoreUnrecognizedVMOptions",
+                        "-XX:TieredStopAtLevel=1", // it lives for less than a second
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ChildProcess.class.getName(),
+                        program.getName(),
+                        contract.getClass().getName(),
+                        directory.toString(),
+                        String.valueOf(number))
+                .redirectError(errors.toFile())
+                .start();
+        output = process.inputReader(UTF_8);
+        CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .execute(process.toHandle()::destroyForcibly);
+    }
+
+    /** The number of kills at random moments. */
+    static int kills() {
+        return Integer.getInteger("raftkit.kills", KILLS);
+    }
+
+    /** Waits for the first report. */
+    String firstReport() throws IOException {
+        Optional<String> report = nextReport();
+        if (report.isEmpty()) {
+            throw failure("the child process opens its store within " + TIMEOUT_SECONDS + " s");
+        }
+        return report.get();
+    }
+
+    /** Kills the child after a time, and returns the last of its further reports. */
+    Optional<String> killAfter(int micros) throws IOException {
+        CompletableFuture.delayedExecutor(micros, TimeUnit.MICROSECONDS).execute(() -> {
+            isKilled = true;
+            process.toHandle().destroyForcibly(); // Process.destroyForcibly would discard the unread output
+        });
+        Optional<String> last = Optional.empty();
+        for (Optional<String> next = nextReport(); next.isPresent(); next = nextReport()) {
+            last = next;
+        }
+        if (!isKilled) {
+            throw failure("the child process runs until it is killed");
+        }
+        return last;
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    private Optional<String> nextReport() throws IOException {
+        for (String line = output.readLine(); line != null; line = output.readLine()) {
+            Matcher report = REPORT.matcher(line);
+            if (report.find()) {
+                return Optional.of(report.group(1));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private AssertionError failure(String expected) throws IOException {
+        return new AssertionError(
+                "Expected that " + expected + ". Its errors: " + new String(Files.readAllBytes(errors), UTF_8));
+    }
+
+    /** Kills the child, and waits for its end. */
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** In the child: sends a value to the test. */
+    static void report(Object value) {
+        try {
+            PARENT.write((MARK + value + MARK + "\n").getBytes(UTF_8));
+        } catch (IOException testHasEnded) {
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    /** In the child: does nothing more, and keeps the garbage collector from closing the store's files. */
+    static void awaitKill(Object store) throws IOException {
+        new FileInputStream(FileDescriptor.in).transferTo(OutputStream.nullOutputStream()); // ends with the test
+        Reference.reachabilityFence(store);
+        Runtime.getRuntime().halt(1);
+    }
+
+    /** Runs a child, with the arguments of the constructor. */
+    public static void main(String[] arguments) throws Exception {
+        ThreadGroup printer = Thread.currentThread().getThreadGroup();
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            printer.uncaughtException(thread, failure);
+            Runtime.getRuntime().halt(1); // threads of the store could keep the process alive
+        });
+        RunnerCheck contract = (RunnerCheck) create(arguments[1]);
+        ((Program) create(arguments[0])).run(contract, Path.of(arguments[2]), Integer.parseInt(arguments[3]));
+    }
+
+    private static Object create(String className) throws ReflectiveOperationException {
+        var constructor = Class.forName(className).getDeclaredConstructor();
+        constructor.setAccessible(true);
+        return constructor.newInstance();
+    }
+}

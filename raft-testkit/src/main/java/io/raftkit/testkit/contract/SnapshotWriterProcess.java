@@ -1,0 +1,72 @@
+package io.raftkit.testkit.contract;
+
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Snapshot;
+import io.raftkit.spi.SnapshotStore;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.UUID;
+
+/**
+ * The process that {@link SnapshotStoreKillContract} kills. Continues after the latest snapshot: takes those with odd
+ * indexes, and receives those with even ones.
+ */
+final class SnapshotWriterProcess implements ChildProcess.Program {
+    static final Incarnation INCARNATION = new Incarnation(new UUID(7, 7));
+
+    /** More than a store is likely to hold back in a buffer. */
+    static final int UNFINISHED_BYTES = 6 << 20;
+
+    /** Reports the index of each commit. */
+    static final int NEVER_STOPS = 0;
+
+    /** Reports one commit, and does not close the writer. */
+    static final int STOPS_AFTER_COMMIT = 1;
+
+    /** Reports when it has written a state. */
+    static final int STOPS_BEFORE_COMMIT = 2;
+
+    /** Most are small, so that many kills hit a commit. */
+    static ExpectedSnapshot snapshotAt(long index) {
+        return ExpectedSnapshot.expected(index, index % 5 == 0 ? 2_500_000 : 70_000);
+    }
+
+    @Override
+    public void run(RunnerCheck contract, Path directory, int mode) throws IOException {
+        SnapshotStore store = ((SnapshotStoreKillContract) contract).claimed(directory);
+        long index = store.latest().map(Snapshot::index).orElse(0L);
+        if (mode == STOPS_BEFORE_COMMIT) {
+            OutputStream output =
+                    store.begin(ExpectedSnapshot.metadata(index + 1)).output();
+            ExpectedSnapshot.state(UNFINISHED_BYTES, index).writeTo(output);
+            output.close();
+            ChildProcess.report(index);
+            ChildProcess.awaitKill(store);
+        }
+        while (true) {
+            Runnable close = commit(store, snapshotAt(++index));
+            ChildProcess.report(index);
+            if (mode == STOPS_AFTER_COMMIT) {
+                ChildProcess.awaitKill(store);
+            }
+            close.run();
+        }
+    }
+
+    /** Returns the action that closes the writer. */
+    private static Runnable commit(SnapshotStore store, ExpectedSnapshot next) throws IOException {
+        if (next.snapshot().index() % 2 == 0) {
+            SnapshotStore.Partial partial = store.receive(next.snapshot());
+            ReceivingContract.append(partial, next.state(), 256 << 10);
+            partial.commit();
+            return partial::close;
+        }
+        SnapshotStore.Writer writer = store.begin(next.snapshot().metadata());
+        try (OutputStream output = writer.output()) {
+            next.state().writeTo(output);
+        }
+        writer.commit();
+        return writer::close;
+    }
+}

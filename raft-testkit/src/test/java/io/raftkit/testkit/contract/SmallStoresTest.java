@@ -1,0 +1,171 @@
+package io.raftkit.testkit.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.model.GroupId;
+import io.raftkit.model.HardState;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.LogId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Snapshot;
+import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.BlockingLogStore;
+import io.raftkit.spi.LogStore;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Stores that work only below a size which real clusters reach: one check finds each. */
+class SmallStoresTest {
+    private static final String LONG_LOG = "aLongLogIsWrittenAtOnceAndRecoveredWhole";
+
+    /** A correct log in a table, with steps that a subclass gets wrong. */
+    abstract static class Table extends LogStoreContract implements BlockingLog {
+        private final Incarnation incarnation = new Incarnation(new UUID(1, 1));
+        private final NavigableMap<Long, LogEntry> rows = new TreeMap<>();
+        private HardState state = HardState.INITIAL;
+        private LogId base = LogId.ZERO;
+
+        long key(long index) {
+            return index;
+        }
+
+        long recoveredRows() {
+            return Long.MAX_VALUE;
+        }
+
+        void checkStatement(List<LogEntry> entries) throws IOException {}
+
+        @Override
+        protected LogStore open(Path directory) {
+            return new BlockingLogStore(this);
+        }
+
+        @Override
+        public RecoveredLog recover(GroupId group, NodeId self) {
+            RecoveredLog.Scan scan = new RecoveredLog.Scan(incarnation, base);
+            rows.values().stream().limit(recoveredRows()).forEach(scan::append);
+            scan.hardState(state);
+            return scan.finish();
+        }
+
+        @Override
+        public void hardState(HardState next) {
+            state = next;
+        }
+
+        @Override
+        public void append(List<LogEntry> entries) throws IOException {
+            checkStatement(entries);
+            entries.forEach(entry -> rows.put(key(entry.index()), entry));
+        }
+
+        @Override
+        public void truncateAfter(long index) {
+            rows.tailMap(key(index), false).clear();
+        }
+
+        @Override
+        public void reset(LogId lastIncluded) {
+            rows.clear();
+            base = lastIncluded;
+        }
+
+        @Override
+        public void compact(LogId upTo) {}
+
+        @Override
+        public List<LogEntry> read(long after, long upTo, long maxBytes) {
+            List<LogEntry> found = new ArrayList<>();
+            long bytes = 0;
+            for (long index = after + 1; index <= upTo && rows.containsKey(key(index)); index++) {
+                LogEntry entry = rows.get(key(index));
+                bytes += entry.sizeBytes();
+                if (bytes > maxBytes && !found.isEmpty()) {
+                    break;
+                }
+                found.add(entry);
+            }
+            return found;
+        }
+
+        @Override
+        public void sync() {}
+
+        @Override
+        public void close() {}
+    }
+
+    static final class RecoversOnePage extends Table {
+        @Override
+        long recoveredRows() {
+            return 1000;
+        }
+    }
+
+    static final class InsertsInOneStatement extends Table {
+        @Override
+        void checkStatement(List<LogEntry> entries) throws IOException {
+            if (2 * entries.size() > 250_000) {
+                throw new IOException("too many SQL variables");
+            }
+            if (LogEntry.sizeBytes(entries) > 16 << 20) {
+                throw new IOException("packet too large");
+            }
+        }
+    }
+
+    static final class HasIntKeys extends Table {
+        @Override
+        long key(long index) {
+            return (int) index;
+        }
+    }
+
+    static final class HasUnsignedIntKeys extends Table {
+        @Override
+        long key(long index) {
+            return index & 0xffff_ffffL;
+        }
+    }
+
+    static final class LosesTheSecondPart extends BrokenReceiversTest.InMemory {
+        @Override
+        InputStream read(Snapshot snapshot, long offset) throws IOException {
+            return new ByteArrayInputStream(super.read(snapshot, offset).readNBytes(5 << 20));
+        }
+    }
+
+    static Stream<Arguments> smallOnes() {
+        return Stream.of(
+                Arguments.of(RecoversOnePage.class, LONG_LOG, "index 1001 is missing"),
+                Arguments.of(InsertsInOneStatement.class, LONG_LOG, "too many SQL variables"),
+                Arguments.of(InsertsInOneStatement.class, "aWriteOfManyLargeEntriesIsKept", "packet too large"),
+                Arguments.of(HasIntKeys.class, "indexesAndTermsMayExceed32Bits", "around 2^31"),
+                Arguments.of(HasUnsignedIntKeys.class, "indexesAndTermsMayExceed32Bits", "around 2^32"),
+                Arguments.of(LosesTheSecondPart.class, "aStateMayBeWrittenAndReadInPieces", "a snapshot of 17 MiB"),
+                Arguments.of(LosesTheSecondPart.class, "aSnapshotIsReceivedPieceByPiece", "a snapshot of 17 MiB"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("smallOnes")
+    void theCheckNamesTheLimitBriefly(Class<?> contract, String check, String finding) {
+        assertThat(ContractRun.of(contract, check).complaints())
+                .singleElement()
+                .asString()
+                .contains(finding)
+                .hasSizeLessThan(1000);
+    }
+}
