@@ -140,7 +140,7 @@ final class Cluster implements AutoCloseable {
 
     /** Makes a stopped member the only member of a new cluster. */
     void recover(Host host) {
-        if (cell.wiring() == Wiring.ON_HOST) {
+        if (cell.wiring() == Wiring.ON_HOST && cell.log().isShared()) {
             SharedLog shared = cell.log().shared(host);
             HostedNode.withLog(
                     shared,

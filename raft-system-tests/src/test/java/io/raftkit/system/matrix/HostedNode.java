@@ -52,6 +52,9 @@ final class HostedNode implements AutoCloseable {
         } else {
             group.members(members);
         }
+        if (!cell.log().isShared()) {
+            group.log(cell.log().create(host));
+        }
         cell.snapshots().create(host).ifPresent(group::snapshots);
         RaftNode node = group.start();
         node.observe(new NodeObserver() {

@@ -2,6 +2,7 @@ package io.raftkit.system.matrix;
 
 import dagger.BindsInstance;
 import dagger.Component;
+import io.raftkit.examples.jdbc.Sqlite;
 import io.raftkit.memory.MemoryLogModule;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySharedLog;
@@ -34,6 +35,28 @@ enum Log {
                     .log();
         }
     },
+    JDBC_LOG(true) {
+        @Override
+        LogStore create(Host host) {
+            return Sqlite.log(host.directory("own-log"));
+        }
+
+        @Override
+        SharedLog shared(Host host) {
+            return MAPDB_LOG.shared(host);
+        }
+
+        @Override
+        boolean isShared() {
+            return false;
+        }
+
+        @Override
+        LogStore inject(Host host) {
+            return create(host);
+        }
+    },
+
     MEMORY_LOG(false) {
         @Override
         LogStore create(Host host) {
@@ -62,10 +85,15 @@ enum Log {
 
     abstract LogStore create(Host host);
 
-    /** The log of the same kind for a {@link io.raftkit.RaftHost}. */
+    /** The log for a {@link io.raftkit.RaftHost}, of the same kind if there is one. */
     abstract SharedLog shared(Host host);
 
-    /** Gets the store from its Dagger module. */
+    /** Whether a group uses {@link #shared}; otherwise it has a log of its own beside that one. */
+    boolean isShared() {
+        return true;
+    }
+
+    /** Gets the store from its Dagger module, if it has one. */
     abstract LogStore inject(Host host);
 
     @Component(modules = MapDbStorageModule.class)

@@ -21,15 +21,15 @@ class MatrixTest {
     private static final Path PAGE = Path.of("../docs/USING.md");
     private static final String HEADER = "| state | log | snapshots | result |";
 
-    /** The words of the table's conditions. */
+    /** The words of the table's conditions. A shipped durable store stands for all durable ones. */
     private static final Map<String, Predicate<Cell>> WORDS = Map.of(
             "any", cell -> true,
             "on the heap", cell -> cell.state() == State.ON_HEAP,
             "on disk, alone", cell -> cell.state().isOnDisk() && cell.sharing() == Sharing.ALONE,
             "on disk, in `StateMachines`", cell -> cell.state().isOnDisk() && cell.sharing() != Sharing.ALONE,
-            "`MapDbLogStore`", cell -> cell.log() == Log.MAPDB_LOG,
+            "`MapDbLogStore`", cell -> cell.log().isDurable,
             "`MemoryLogStore`", cell -> cell.log() == Log.MEMORY_LOG,
-            "`FileSnapshotStore`", cell -> cell.snapshots() == Snapshots.FILE_SNAPSHOTS,
+            "`FileSnapshotStore`", cell -> cell.snapshots().isDurable,
             "`MemorySnapshotStore`", cell -> cell.snapshots() == Snapshots.MEMORY_SNAPSHOTS,
             "none", cell -> cell.snapshots() == Snapshots.NO_SNAPSHOTS);
 

@@ -2,6 +2,7 @@ package io.raftkit.system.matrix;
 
 import dagger.BindsInstance;
 import dagger.Component;
+import io.raftkit.examples.jdbc.Sqlite;
 import io.raftkit.memory.MemorySnapshotModule;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.snapshot.FileSnapshotModule;
@@ -26,6 +27,18 @@ enum Snapshots {
                     .snapshots());
         }
     },
+    JDBC_SNAPSHOTS(true) {
+        @Override
+        Optional<SnapshotStore> create(Host host) {
+            return Optional.of(Sqlite.snapshots(host.directory(DIRECTORY)));
+        }
+
+        @Override
+        Optional<SnapshotStore> inject(Host host) {
+            return create(host);
+        }
+    },
+
     MEMORY_SNAPSHOTS(false) {
         @Override
         Optional<SnapshotStore> create(Host host) {
@@ -60,7 +73,7 @@ enum Snapshots {
 
     abstract Optional<SnapshotStore> create(Host host);
 
-    /** Gets the store from its Dagger module. */
+    /** Gets the store from its Dagger module, if it has one. */
     abstract Optional<SnapshotStore> inject(Host host);
 
     @Component(modules = FileSnapshotModule.class)
