@@ -77,6 +77,10 @@ final class SnapshotFiles {
         }
     }
 
+    Path directory() {
+        return directory;
+    }
+
     boolean isMissing() {
         return Files.notExists(directory);
     }
