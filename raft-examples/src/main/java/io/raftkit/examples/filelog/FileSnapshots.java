@@ -159,6 +159,32 @@ public final class FileSnapshots implements SnapshotStore {
         return SnapshotStore.verified(snapshot, new BufferedInputStream(Files.newInputStream(file)));
     }
 
+    @Override
+    public synchronized void deleteBefore(long index) throws IOException {
+        requireLock();
+        committed.removeIf(each -> each.snapshot().index() < index);
+        deleteUnused();
+    }
+
+    @Override
+    public synchronized Bytes note() throws IOException {
+        Path file = directory.resolve("note");
+        return Files.exists(file) ? read(file) : Bytes.EMPTY;
+    }
+
+    @Override
+    public synchronized void saveNote(Bytes note) throws IOException {
+        requireLock();
+        DurableFiles.write(directory.resolve("note"), note);
+    }
+
+    private void requireLock() throws IOException {
+        if (lock == null) {
+            throw new IOException("the store in " + directory + " is not open");
+        }
+        lock.renew();
+    }
+
     private Stored find(Snapshot snapshot) throws IOException {
         return committed.stream()
                 .filter(each -> each.snapshot().equals(snapshot))
@@ -256,10 +282,10 @@ public final class FileSnapshots implements SnapshotStore {
 
         private void publish(Snapshot snapshot) throws IOException {
             synchronized (FileSnapshots.this) {
-                if (lock == null || !attempts.contains(this)) {
+                if (!attempts.contains(this)) {
                     throw new IOException("the store in " + directory + " is not open");
                 }
-                lock.renew();
+                requireLock();
                 store(new Stored(number, snapshot, incarnation));
             }
         }

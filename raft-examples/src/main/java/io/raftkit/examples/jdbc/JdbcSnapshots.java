@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *   raft_snapshot_piece   the states, in rows of up to 1 MiB, so that none has to fit into the heap
  *   raft_snapshot         {@link Snapshot#encode} and the node's incarnation, inserted after the last piece:
  *                         this commits the snapshot
+ *   raft_snapshot_note    the node's note, if it has saved one
  * </pre>
  *
  * <p>Each statement is a transaction of its own, so writers and readers can share a connection. Each attempt has a new
@@ -77,6 +78,7 @@ public final class JdbcSnapshots implements SnapshotStore {
                     first_byte BIGINT NOT NULL,
                     content %s NOT NULL,
                     PRIMARY KEY (id, first_byte))""".formatted(database.bytesType()));
+        sql.update("CREATE TABLE IF NOT EXISTS raft_snapshot_note (content " + database.bytesType() + " NOT NULL)");
         lastId = ids().stream().max(Long::compare).orElse(0L);
     }
 
@@ -110,6 +112,30 @@ public final class JdbcSnapshots implements SnapshotStore {
     @Override
     public InputStream open(Snapshot snapshot) throws IOException {
         return SnapshotStore.verified(snapshot, new PieceInput(find(snapshot).id()));
+    }
+
+    @Override
+    public synchronized void deleteBefore(long index) throws IOException {
+        deleteUnused(); // or an older snapshot could take the place of a deleted one
+        for (Stored each : kept()) {
+            if (each.snapshot().index() < index) {
+                delete(each.id());
+            }
+        }
+    }
+
+    @Override
+    public Bytes note() throws IOException {
+        List<byte[]> notes = sql.list("SELECT content FROM raft_snapshot_note", row -> row.getBytes("content"));
+        return notes.isEmpty() ? Bytes.EMPTY : Bytes.wrap(notes.get(0));
+    }
+
+    @Override
+    public synchronized void saveNote(Bytes note) throws IOException {
+        Object content = note.toByteArray();
+        if (sql.update("UPDATE raft_snapshot_note SET content = ?", content) == 0) {
+            sql.update("INSERT INTO raft_snapshot_note VALUES (?)", content);
+        }
     }
 
     /** The next {@link #begin} deletes the pieces of open writers, as after a crash. */
@@ -155,9 +181,13 @@ public final class JdbcSnapshots implements SnapshotStore {
         kept().forEach(each -> unused.remove(each.id()));
         unused.removeAll(writing);
         for (long id : unused) {
-            sql.update("DELETE FROM raft_snapshot WHERE id = ?", id); // first: there must be none without its state
-            sql.update("DELETE FROM raft_snapshot_piece WHERE id = ?", id);
+            delete(id);
         }
+    }
+
+    private void delete(long id) throws IOException {
+        sql.update("DELETE FROM raft_snapshot WHERE id = ?", id); // first: there must be none without its state
+        sql.update("DELETE FROM raft_snapshot_piece WHERE id = ?", id);
     }
 
     private List<Long> ids() throws IOException {

@@ -6,6 +6,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.Verifiable;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -319,6 +320,9 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
                     Path victim = place("damaged");
                     whole.with(file.getKey(), damaged).writeTo(victim);
                     checkDamageDetected(file.getKey() + ": " + what + " " + at, victim, taken);
+                    if (opened instanceof Verifiable) {
+                        checkDamageVerified(victim, taken);
+                    }
                 }
             }
         }
@@ -331,6 +335,17 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
             return false;
         } catch (IOException | StorageException refused) {
             return true;
+        }
+    }
+
+    /** Opens the store anew, so that no read has found the damage before. */
+    private void checkDamageVerified(Path directory, List<ExpectedSnapshot> taken) {
+        try (SnapshotStore store = open(directory)) {
+            if (!isRefused(store)) {
+                Verification.checkDamaged(store, taken);
+            }
+        } catch (IOException refused) {
+            // The damage was detected.
         }
     }
 

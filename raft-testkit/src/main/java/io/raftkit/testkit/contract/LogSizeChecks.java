@@ -116,6 +116,7 @@ final class LogSizeChecks {
         awaitDurable(done);
         try {
             log.checkReads("after " + done);
+            Verification.checkIntact(log.store());
             log.close();
             var unused = log.open("after " + done + ", closing and opening");
         } catch (RuntimeException e) {

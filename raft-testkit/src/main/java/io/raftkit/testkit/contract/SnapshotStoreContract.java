@@ -100,6 +100,7 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
             reopen();
             SURVIVES.check(latest().equals(Optional.of(described)), "Expected " + described + ", found " + latest());
             taken.checkReadable(SURVIVES, opened);
+            Verification.checkIntact(opened);
         }
     }
 
@@ -372,6 +373,16 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
             checkLatest(taken);
             taken.checkReadable(NOTHING_LEFT, opened);
         }
+    }
+
+    @Test
+    void theLastNoteIsKept() throws IOException {
+        new OptionalSnapshotChecks(this).checkNotes();
+    }
+
+    @Test
+    void snapshotsBeforeAnIndexAreDeleted() throws IOException {
+        new OptionalSnapshotChecks(this).checkDeletion();
     }
 
     private ExpectedSnapshot take(long index, int length) {

@@ -95,6 +95,17 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
     }
 
     @Test
+    void aNoteSurvivesAKillDirectlyAfterItIsSaved() throws IOException {
+        try (SnapshotStore store = claimed(directory())) {
+            OptionalSnapshotChecks.assumeNotes(store);
+        }
+        killWhenStopped(SnapshotWriterProcess.STOPS_AFTER_NOTE);
+        try (SnapshotStore store = claimed(directory())) {
+            OptionalSnapshotChecks.NOTED.checkEqual("After a kill", SnapshotWriterProcess.NOTE, store.note());
+        }
+    }
+
+    @Test
     void aStoreThatAnotherProcessUsesIsRefused() throws IOException {
         assumeTrue(locks(), "the store takes no lock");
         try (ChildProcess child = start(STOPS_AFTER_COMMIT)) {

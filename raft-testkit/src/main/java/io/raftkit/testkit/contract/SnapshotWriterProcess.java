@@ -1,5 +1,6 @@
 package io.raftkit.testkit.contract;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
@@ -27,6 +28,11 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
     /** Reports when it has written a state. */
     static final int STOPS_BEFORE_COMMIT = 2;
 
+    /** Reports when it has saved {@link #NOTE}. */
+    static final int STOPS_AFTER_NOTE = 3;
+
+    static final Bytes NOTE = Bytes.utf8("saved by the child");
+
     /** Most are small, so that many kills hit a commit. */
     static ExpectedSnapshot snapshotAt(long index) {
         return ExpectedSnapshot.expected(index, index % 5 == 0 ? 2_500_000 : 70_000);
@@ -36,7 +42,11 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
     public void run(RunnerCheck contract, Path directory, int mode) throws IOException {
         SnapshotStore store = ((SnapshotStoreKillContract) contract).claimed(directory);
         long index = store.latest().map(Snapshot::index).orElse(0L);
-        if (mode == STOPS_BEFORE_COMMIT) {
+        if (mode == STOPS_AFTER_NOTE) {
+            store.saveNote(NOTE);
+            ChildProcess.report(index);
+            ChildProcess.awaitKill(store);
+        } else if (mode == STOPS_BEFORE_COMMIT) {
             OutputStream output =
                     store.begin(ExpectedSnapshot.metadata(index + 1)).output();
             ExpectedSnapshot.state(UNFINISHED_BYTES, index).writeTo(output);

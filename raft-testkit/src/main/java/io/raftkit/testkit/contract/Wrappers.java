@@ -9,6 +9,7 @@ import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
+import io.raftkit.spi.Verifiable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -46,17 +47,24 @@ public final class Wrappers {
             StateMachine.class,
             DurableStateMachine.class);
 
+    private static final List<Class<?>> OPTIONAL_INTERFACES = List.of(RiskSource.class, Verifiable.class);
+
     private record Wrapping(Object outer, Object inner, Class<?> port) {
         Stream<String> dropped() {
             Stream<String> defaults = Stream.of(port.getDeclaredMethods())
                     .filter(method -> method.isDefault() && overrides(inner, method) && !overrides(outer, method))
                     .map(Method::getName);
-            // A node finds the risks of a wrapped state machine by wrappedStateMachines().
-            boolean dropsRisks = inner instanceof RiskSource
-                    && !(outer instanceof RiskSource)
-                    && !(outer instanceof StateMachine machine
-                            && !machine.wrappedStateMachines().isEmpty());
-            return dropsRisks ? Stream.concat(defaults, Stream.of("risks")) : defaults;
+            // A node finds the further interfaces of a state machine by wrappedStateMachines().
+            if (outer instanceof StateMachine machine
+                    && !machine.wrappedStateMachines().isEmpty()) {
+                return defaults;
+            }
+            Stream<String> ofInterfaces = OPTIONAL_INTERFACES.stream()
+                    .filter(type -> type.isInstance(inner) && !type.isInstance(outer))
+                    .flatMap(type -> Stream.of(type.getMethods()))
+                    .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                    .map(Method::getName);
+            return Stream.concat(defaults, ofInterfaces);
         }
     }
 
@@ -66,8 +74,8 @@ public final class Wrappers {
      * Checks a store, transport or state machine that has another one in a field, and the wrappers inside it.
      *
      * @param except the names of methods that are dropped on purpose
-     * @throws AssertionError if the inner adapter implements a default method or {@link RiskSource}, and the outer one
-     *     does not
+     * @throws AssertionError if the inner adapter implements a default method, or an optional interface such as {@link
+     *     RiskSource}, and the outer one does not
      * @throws IllegalArgumentException if no accessible field holds a wrapped adapter
      */
     public static void checkDropsNothing(Object wrapper, String... except) {

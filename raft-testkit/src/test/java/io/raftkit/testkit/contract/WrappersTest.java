@@ -5,12 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WrappersTest {
-    /** Implements one optional method, and reports risks. */
-    private static final class Inner extends SmallStoresTest.Table implements RiskSource {
+    /** Implements one optional method, and two optional interfaces. */
+    private static final class Inner extends SmallStoresTest.Table implements RiskSource, Verifiable {
+        @Override
+        public Verifier verifier() {
+            return Verifier.NONE;
+        }
+
         @Override
         public boolean runsShort() {
             return true;
@@ -30,7 +37,8 @@ class WrappersTest {
     void droppedMethodsAreFoundAlsoInsideABlockingLogStore() {
         assertThatThrownBy(() -> Wrappers.checkDropsNothing(new BlockingLogStore(new Outer())))
                 .isInstanceOf(AssertionError.class)
-                .hasMessageContainingAll("risks(), runsShort() of", "$Inner, which the wrapper", "$Outer does not");
+                .hasMessageContainingAll(
+                        "risks(), runsShort(), verifier() of", "$Inner, which the wrapper", "$Outer does not");
     }
 
     @Test
@@ -41,7 +49,7 @@ class WrappersTest {
                 return inner.runsShort();
             }
         };
-        Wrappers.checkDropsNothing(outer, "risks");
+        Wrappers.checkDropsNothing(outer, "risks", "verifier");
     }
 
     @Test
