@@ -6,7 +6,6 @@ import static java.nio.file.StandardOpenOption.READ;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
-import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
@@ -18,19 +17,19 @@ import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -168,7 +167,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
     @Override
     public synchronized Incarnation incarnationOf(Snapshot snapshot) throws IOException {
         Path file = files.of(snapshot.lastIncluded());
-        try (FileChannel channel = openToRead(file, snapshot.lastIncluded())) {
+        try (FileChannel channel = files.openToRead(snapshot.lastIncluded())) {
             return SnapshotHeader.read(channel, file).incarnation();
         }
     }
@@ -265,7 +264,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
     @Override
     public synchronized InputStream open(Snapshot snapshot, long offset) throws IOException {
         Path file = files.of(snapshot.lastIncluded());
-        FileChannel channel = openToRead(file, snapshot.lastIncluded());
+        FileChannel channel = files.openToRead(snapshot.lastIncluded());
         try {
             SnapshotFormat.Contents contents = SnapshotFormat.read(channel, file);
             if (!contents.snapshot().equals(snapshot)) {
@@ -326,14 +325,6 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
         deleteUnusedLinks();
     }
 
-    private static FileChannel openToRead(Path file, LogId lastIncluded) throws IOException {
-        try {
-            return FileChannel.open(file, READ);
-        } catch (NoSuchFileException e) {
-            throw new IOException("the snapshot at " + lastIncluded + " is gone: there is no " + file, e);
-        }
-    }
-
     /** The snapshot in {@code file}; empty if it is damaged. */
     private Optional<Snapshot> intact(Path file) throws IOException {
         if (damaged.contains(file)) {
@@ -359,13 +350,9 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
     }
 
     private Set<Path> temporaryInUse() {
-        Set<Path> paths = new HashSet<>();
-        for (AutoCloseable each : inUse) {
-            if (each instanceof SnapshotFileWriter writer) {
-                paths.add(writer.path());
-            }
-        }
-        return paths;
+        return inUse.stream()
+                .flatMap(each -> each instanceof SnapshotFileWriter writer ? Stream.of(writer.path()) : Stream.empty())
+                .collect(Collectors.toSet());
     }
 
     private synchronized void publish(Path temporary, Snapshot snapshot) throws IOException {

@@ -131,6 +131,14 @@ final class SnapshotFiles {
         return directory.resolve(name(lastIncluded));
     }
 
+    FileChannel openToRead(LogId lastIncluded) throws IOException {
+        try {
+            return FileChannel.open(of(lastIncluded), READ);
+        } catch (NoSuchFileException e) {
+            throw new IOException("the snapshot at " + lastIncluded + " is gone: there is no " + of(lastIncluded), e);
+        }
+    }
+
     /** The temporary file in which the snapshot at {@code lastIncluded} is written. */
     Path temporary(LogId lastIncluded, long number) {
         return directory.resolve(name(lastIncluded) + "." + number + ".tmp");

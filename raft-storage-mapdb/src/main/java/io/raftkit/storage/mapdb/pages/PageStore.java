@@ -265,23 +265,8 @@ public final class PageStore implements PageSource, Closeable {
             if (committing.isFirst()) {
                 committing.writeQuietly();
             } else {
-                awaitEnd(committing);
+                committing.awaitEnd();
             }
-        }
-    }
-
-    /** Waits until another thread has written a commit. An interrupt does not end the wait. */
-    private synchronized void awaitEnd(PendingCommit commit) {
-        boolean isInterrupted = false;
-        while (!commit.hasEnded) {
-            try {
-                wait();
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -303,75 +288,14 @@ public final class PageStore implements PageSource, Closeable {
                 cache.drop(page);
             }
         }
-        committing = new PendingCommit(pages, spills, end);
+        committing = new PendingCommit(this, pages, spills, end);
         changed = new ArrayList<>();
         unspilled = 0;
         spills = new Spills(directory, ++nextCommit);
         return committing;
     }
 
-    /** Is written by the thread that finishes it, or by one that needs space for further changes. */
-    private final class PendingCommit implements Commit {
-        private final List<Page> pages;
-        private final Spills spills;
-        private final long end;
-        private boolean hasBegun;
-        private boolean hasEnded;
-        private volatile @Nullable IOException failure;
-
-        PendingCommit(List<Page> pages, Spills spills, long end) {
-            this.pages = pages;
-            this.spills = spills;
-            this.end = end;
-        }
-
-        /** Whether the caller is the first, and has to write the commit. */
-        private boolean isFirst() {
-            synchronized (PageStore.this) {
-                boolean isFirst = !hasBegun;
-                hasBegun = true;
-                return isFirst;
-            }
-        }
-
-        /** Writes it on a thread that does not report the outcome. */
-        private void writeQuietly() {
-            try {
-                write();
-            } catch (IOException e) {
-                LOG.debug("a commit has failed, which finish() reports", e);
-            }
-        }
-
-        private void write() throws IOException {
-            try {
-                PageStore.this.write(pages, end);
-            } catch (IOException e) {
-                failure = e;
-                throw e;
-            } finally {
-                synchronized (PageStore.this) {
-                    hasEnded = true;
-                    PageStore.this.notifyAll();
-                }
-            }
-        }
-
-        @Override
-        public void finish() throws IOException {
-            if (isFirst()) {
-                write();
-                return;
-            }
-            awaitEnd(this);
-            requireIntact();
-            if (failure != null) {
-                throw failure;
-            }
-        }
-    }
-
-    private synchronized void requireIntact() {
+    synchronized void requireIntact() {
         StorageException cause = failure == null ? file.damage() : failure;
         if (cause != null) {
             throw new StorageException(
@@ -379,7 +303,7 @@ public final class PageStore implements PageSource, Closeable {
         }
     }
 
-    private void write(List<Page> pages, long end) throws IOException {
+    void write(List<Page> pages, long end) throws IOException {
         synchronized (this) { // freeze() may read the list meanwhile
             pages.sort(Comparator.comparingLong(page -> page.number));
         }

@@ -1,0 +1,92 @@
+package io.raftkit.storage.mapdb.pages;
+
+import io.raftkit.spi.DurableStateMachine.Commit;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Is written by the thread that finishes it, or by one that needs space for further changes. */
+final class PendingCommit implements Commit {
+    private static final Logger LOG = LoggerFactory.getLogger(PendingCommit.class);
+
+    /** Its monitor guards this commit. */
+    private final PageStore store;
+
+    final List<Page> pages;
+    final Spills spills;
+    private final long end;
+    private boolean hasBegun;
+    private boolean hasEnded;
+    private volatile @Nullable IOException failure;
+
+    PendingCommit(PageStore store, List<Page> pages, Spills spills, long end) {
+        this.store = store;
+        this.pages = pages;
+        this.spills = spills;
+        this.end = end;
+    }
+
+    /** Whether the caller is the first, and has to write the commit. */
+    boolean isFirst() {
+        synchronized (store) {
+            boolean isFirst = !hasBegun;
+            hasBegun = true;
+            return isFirst;
+        }
+    }
+
+    /** Writes it on a thread that does not report the outcome. */
+    void writeQuietly() {
+        try {
+            write();
+        } catch (IOException e) {
+            LOG.debug("a commit has failed, which finish() reports", e);
+        }
+    }
+
+    private void write() throws IOException {
+        try {
+            store.write(pages, end);
+        } catch (IOException e) {
+            failure = e;
+            throw e;
+        } finally {
+            synchronized (store) {
+                hasEnded = true;
+                store.notifyAll();
+            }
+        }
+    }
+
+    /** Waits until another thread has written it. An interrupt does not end the wait. */
+    void awaitEnd() {
+        boolean isInterrupted = false;
+        synchronized (store) {
+            while (!hasEnded) {
+                try {
+                    store.wait();
+                } catch (InterruptedException e) {
+                    isInterrupted = true;
+                }
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void finish() throws IOException {
+        if (isFirst()) {
+            write();
+            return;
+        }
+        awaitEnd();
+        store.requireIntact();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+}
