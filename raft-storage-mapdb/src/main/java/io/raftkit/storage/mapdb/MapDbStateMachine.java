@@ -1,23 +1,19 @@
 package io.raftkit.storage.mapdb;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
-import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
  * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries, and
  * extend {@link #restore}, after which they must get their collections again.
  */
-public abstract class MapDbStateMachine
-        implements DurableStateMachine, StateRows, AutoCloseable, RiskSource, Verifiable {
+public abstract class MapDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, Verifiable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -68,11 +64,6 @@ public abstract class MapDbStateMachine
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
-    }
-
-    @Override
-    public List<Risk> risks() {
-        return RiskSource.of(state);
     }
 
     @Override

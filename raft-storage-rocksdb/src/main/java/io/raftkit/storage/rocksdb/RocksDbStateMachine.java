@@ -1,24 +1,20 @@
 package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
-import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
  * A state machine that keeps its state in a {@link RocksDbState}. Subclasses apply commands and answer queries.
  * Close it after the node.
  */
-public abstract class RocksDbStateMachine
-        implements DurableStateMachine, StateRows, AutoCloseable, RiskSource, Verifiable {
+public abstract class RocksDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, Verifiable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -80,11 +76,6 @@ public abstract class RocksDbStateMachine
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
-    }
-
-    @Override
-    public List<Risk> risks() {
-        return RiskSource.of(state);
     }
 
     @Override

@@ -1,9 +1,7 @@
 package io.raftkit.storage.rocksdb;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine.Commit;
-import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifiable;
@@ -12,7 +10,6 @@ import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
@@ -24,7 +21,7 @@ import java.util.function.BiConsumer;
  * @param <R> the results of both
  */
 public abstract class RocksDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, RiskSource, Verifiable {
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, Verifiable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -86,11 +83,6 @@ public abstract class RocksDbTypedStateMachine<C, Q, R>
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
-    }
-
-    @Override
-    public List<Risk> risks() {
-        return RiskSource.of(state);
     }
 
     @Override
