@@ -7,8 +7,10 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
@@ -55,12 +57,13 @@ import org.slf4j.LoggerFactory;
  * <p>A node locks its directory. Only one store may use it at a time; other files in it are ignored. Memory use is
  * about 1/5000 of the size of the state. Thread-safe.
  */
-public final class FileSnapshotStore implements SnapshotStore, Verifiable {
+public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
     private static final int KEPT = 2;
 
     private final SnapshotFiles files;
     private final int keep;
+    private final FailedDeletions deletions = new FailedDeletions();
     private final ChunkCodec codec;
     private final boolean isOfReplica;
     private final DirectoryClaim claim;
@@ -294,6 +297,11 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
         files.writeNote(note);
     }
 
+    @Override
+    public List<Risk> risks() {
+        return deletions.risks();
+    }
+
     /**
      * Aborts open writers, keeps partly received snapshots, and closes open streams. The store can still be used
      * afterwards.
@@ -411,7 +419,9 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
             }
         } catch (IOException e) {
             LOG.warn("The new snapshot is durable, but older ones could not be deleted: {}", e.toString());
+            deletions.failed(e);
         }
+        deletions.roundEnds();
     }
 
     /** Windows may keep a file while it is read. That must not keep the older ones, too. */
@@ -422,6 +432,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
             inspected.remove(file);
         } catch (IOException e) {
             LOG.warn("{} could not be deleted; the next snapshot will delete it: {}", file, e.toString());
+            deletions.failed(e);
         }
     }
 

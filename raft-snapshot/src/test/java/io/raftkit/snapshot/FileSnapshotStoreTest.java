@@ -108,6 +108,20 @@ class FileSnapshotStoreTest {
     }
 
     @Test
+    void anOldSnapshotThatCannotBeDeletedTwiceIsARisk() throws IOException {
+        take(store, 2, state(1));
+        Path obstacle = Files.createDirectories(file(directory, 1).resolve("obstacle"));
+        take(store, 3, state(1));
+        assertThat(store.risks()).isEmpty();
+        take(store, 4, state(1));
+        assertThat(store.risks()).singleElement().asString().contains("cannot be deleted");
+
+        Files.delete(obstacle);
+        take(store, 5, state(1));
+        assertThat(store.risks()).isEmpty();
+    }
+
+    @Test
     void whatIsClosedUncommittedLeavesNothing() throws IOException {
         try (SnapshotStore.Writer writer = store.begin(metadata(1))) {
             writer.output().write(state(100_000));

@@ -1,0 +1,39 @@
+package io.raftkit.snapshot;
+
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
+import java.io.IOException;
+import java.util.List;
+
+/** Old snapshots that stay fill the disk. One failure is no risk, because Windows keeps a file while it is read. */
+final class FailedDeletions implements RiskSource {
+
+    // Guarded by the store.
+    private boolean failedBefore;
+    private boolean failedNow;
+
+    private volatile List<Risk> risks = List.of();
+
+    void failed(IOException cause) {
+        failedNow = true;
+        if (failedBefore) {
+            risks = List.of(new Risk(
+                    Risk.Kind.SNAPSHOTS_FAIL,
+                    "old snapshots cannot be deleted: " + cause + ". Mend that, then take a snapshot"));
+        }
+    }
+
+    /** Ends the deletions that follow one snapshot. */
+    void roundEnds() {
+        if (!failedNow) {
+            risks = List.of();
+        }
+        failedBefore = failedNow;
+        failedNow = false;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks;
+    }
+}
