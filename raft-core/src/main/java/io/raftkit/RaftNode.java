@@ -280,16 +280,21 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Replaces this node's state by a snapshot of another member: of the majority, if that has {@linkplain
-     * RaftNodeBuilder#outvoteReplicas outvoted} it. The node keeps its log, term and vote, and applies no commands
-     * meanwhile. A call during a rebuild waits for that one.
+     * Replaces this node's state by a snapshot of a member that has {@linkplain RaftNodeBuilder#outvoteReplicas
+     * outvoted} it. The node keeps its log, term and vote, and applies no commands meanwhile. A call during a rebuild
+     * waits for that one.
      *
      * <p>The future completes with the snapshot's last index once the new state is durable. It fails with {@code
-     * UnreachableException} if no member gives a snapshot, and with {@code StorageException} if that cannot be stored;
-     * the state is then unchanged.
+     * InvalidRequestException} if the state is neither outvoted nor damaged, {@code UnreachableException} if no member
+     * gives a snapshot, and {@code StorageException} if that cannot be stored; the state is then unchanged.
      */
     public CompletableFuture<Long> rebuildState() {
-        return requests.rebuildState();
+        return requests.rebuildState(null);
+    }
+
+    /** Like {@link #rebuildState()}, for any state, from a member that you know to be right. */
+    public CompletableFuture<Long> rebuildState(NodeId source) {
+        return requests.rebuildState(source);
     }
 
     /**

@@ -108,17 +108,22 @@ public final class RemoteAdministration implements Administration {
      * the future fails with {@code OutcomeUnknownException}; call this again to wait for the same rebuild.
      */
     public CompletableFuture<Long> rebuildState(NodeId member) {
-        return mend(Operation.REBUILD_STATE, member);
+        return mend(Operation.REBUILD_STATE, member, Bytes.EMPTY);
+    }
+
+    /** Like {@link #rebuildState(NodeId)}, from a member that you know to be right. */
+    public CompletableFuture<Long> rebuildState(NodeId member, NodeId source) {
+        return mend(Operation.REBUILD_STATE, member, Bytes.utf8(source.value()));
     }
 
     /** Declares a member's state right after a false alarm: see {@code RaftNode.acceptState}. */
     public CompletableFuture<Long> acceptState(NodeId member) {
-        return mend(Operation.ACCEPT_STATE, member);
+        return mend(Operation.ACCEPT_STATE, member, Bytes.EMPTY);
     }
 
     /** Any server refuses the request for a node that is no member. */
-    private CompletableFuture<Long> mend(Operation operation, NodeId member) {
-        Frame request = Requests.of(operation, member.value(), 0, Bytes.EMPTY);
+    private CompletableFuture<Long> mend(Operation operation, NodeId member, Bytes body) {
+        Frame request = Requests.of(operation, member.value(), 0, body);
         return calls.asChange(status().thenCompose(
                         any -> askUpgraded(any.configuration().concerns(member) ? member : any.id(), request)));
     }

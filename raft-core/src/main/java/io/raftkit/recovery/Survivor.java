@@ -24,6 +24,7 @@ import io.raftkit.runtime.StoreCheck;
 import io.raftkit.runtime.identity.MarkedLog;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.Outvoted;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
@@ -128,10 +129,16 @@ public final class Survivor implements AutoCloseable {
 
     /**
      * Damage that this server cannot mend without another member; prefer a survivor that has none. Reads the whole state
-     * on disk. Only stores that are {@link io.raftkit.spi.Verifiable} show damage.
+     * on disk. Only stores that are {@link io.raftkit.spi.Verifiable} show damage. A state that the other members
+     * have outvoted counts as damaged.
      */
     public Optional<String> damage() {
         try {
+            Snapshot from = start.snapshot();
+            Optional<Outvoted> mark = Outvoted.of(evidence.node(), snapshots.note(), from == null ? 0 : from.index());
+            if (mark.isPresent()) {
+                return Optional.of("it was outvoted: " + mark.get().difference().description());
+            }
             return start.damage() == null ? ofState.verify() : Optional.of(start.damage());
         } catch (IOException e) {
             return Optional.of("its state cannot be read: " + e);

@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import dagger.BindsInstance;
 import dagger.Component;
 import io.raftkit.consensus.RaftCore;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
@@ -20,6 +21,7 @@ import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.state.StateTrust;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wires the parts of a recovered node. Creating them has no effects: {@link NodeRuntime} recovers and starts the node.
@@ -70,8 +72,8 @@ interface NodeComponent extends StartedNode {
     }
 
     @Override
-    default void rebuildState(CompletableFuture<Long> answer) {
-        rebuild().request(answer);
+    default void rebuildState(@Nullable NodeId source, CompletableFuture<Long> answer) {
+        rebuild().request(source, answer);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.Session;
@@ -17,6 +18,7 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.model.Suffrage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,7 +111,8 @@ class OutvotedReplicaTest {
         for (String id : IDS) {
             assertThat(states.get(id).text()).as(id).isEqualTo(text);
             assertThat(health(id).reason()).isEmpty();
-            assertThat(cluster.node(id).risks()).isEmpty();
+            assertThat(cluster.node(id).risks())
+                    .allMatch(risk -> isOnDisk && risk.description().contains("no durable log"));
         }
     }
 
@@ -149,7 +152,7 @@ class OutvotedReplicaTest {
         Session session = cluster.get(Session.open(cluster.node("n2")));
         SplittableRandom random = new SplittableRandom(1);
         isLost = (sender, message) -> random.nextInt(10) == 0;
-        CompletableFuture<Long> rebuilt = cluster.node("n1").rebuildState();
+        CompletableFuture<Long> rebuilt = cluster.node("n1").rebuildState(NodeId.of("n3"));
         for (int i = 0; i < 100; i++) {
             cluster.get(session.propose(Bytes.utf8("x")));
             cluster.pass(Duration.ofMillis(50));
@@ -192,11 +195,36 @@ class OutvotedReplicaTest {
         cluster.stop("n1");
         cluster.pass(SECONDS);
 
-        assertThatThrownBy(() -> cluster.get(cluster.node("n2").rebuildState()))
+        assertThatThrownBy(() -> cluster.get(cluster.node("n2").rebuildState(NodeId.of("n3"))))
                 .hasCauseInstanceOf(UnreachableException.class)
                 .hasMessageContaining("n2 keeps its state");
         write("c");
         assertThat(states.get("n2").text()).isEqualTo("abc");
+    }
+
+    @Test
+    void withoutAMajorityTheOperatorMustNameTheSource() throws IOException {
+        states.get("n1").restore(Bytes.utf8("other").asInputStream());
+        spoil("n2");
+        assertThatThrownBy(() -> cluster.get(cluster.node("n2").rebuildState())).hasMessageContaining("--from");
+
+        cluster.get(cluster.node("n3").acceptState());
+        for (String id : List.of("n1", "n2")) {
+            cluster.get(cluster.node(id).rebuildState(NodeId.of("n3")));
+        }
+        assertAllHealthyWith("ab");
+    }
+
+    @Test
+    void aRequestDuringTheRestoreBeginsNoSecondRebuild() {
+        assumeTrue(isOnDisk, "only that state has a hook");
+        List<CompletableFuture<Long>> repeated = new ArrayList<>();
+        disks.get("n3").duringRestore = () -> repeated.add(cluster.node("n3").rebuildState(NodeId.of("n1")));
+
+        repeated.add(cluster.node("n3").rebuildState(NodeId.of("n1")));
+        cluster.get(repeated.get(0));
+
+        assertThat(repeated.get(1)).isCompleted();
     }
 
     /** Stops a member, and compacts the logs of the others. */

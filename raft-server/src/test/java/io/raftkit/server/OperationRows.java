@@ -96,6 +96,8 @@ record OperationRows(AdministeredServers on) {
                 removeMember(N4).refused(FailureCode.NO_MEMBER),
                 rebuild(N3).then(() -> on.node(3).health().isReady()),
                 rebuild(N4).refused(FailureCode.NO_MEMBER),
+                atNode(Operation.REBUILD_STATE, "POST /members/n3/rebuild", remote -> remote.rebuildState(N3))
+                        .refused(FailureCode.INVALID),
                 accept(N3),
                 accept(N4).refused(FailureCode.NO_MEMBER),
                 readmit(N4).refused(FailureCode.NO_MEMBER),
@@ -204,7 +206,8 @@ record OperationRows(AdministeredServers on) {
     }
 
     private Row rebuild(NodeId id) {
-        return atNode(Operation.REBUILD_STATE, "POST /members/" + id + "/rebuild", remote -> remote.rebuildState(id));
+        return atNode(
+                Operation.REBUILD_STATE, "POST /members/" + id + "/rebuild/n1", remote -> remote.rebuildState(id, N1));
     }
 
     private Row accept(NodeId id) {

@@ -98,8 +98,11 @@ final class ExportCommand implements Callable<Integer> {
     }
 
     private int copy(Path snapshot, List<String> notes) throws IOException {
-        Snapshot copied = SnapshotWork.withProgress(
-                SnapshotArchive.describe(snapshot), progress -> SnapshotArchive.copy(snapshot, file, progress));
+        Snapshot described = SnapshotArchive.describe(snapshot);
+        SnapshotWork.requireNotOutvoted(
+                Objects.requireNonNull(snapshot.toAbsolutePath().getParent()), described.index());
+        Snapshot copied =
+                SnapshotWork.withProgress(described, progress -> SnapshotArchive.copy(snapshot, file, progress));
         return work.done(copied, "exported " + SnapshotWork.describe(copied) + " to " + file, notes);
     }
 

@@ -191,4 +191,8 @@ final class History {
         }
         DurableFiles.syncDirectory(to);
     }
+
+    Path snapshots() {
+        return snapshots;
+    }
 }

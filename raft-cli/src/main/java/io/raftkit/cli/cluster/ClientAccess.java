@@ -162,8 +162,8 @@ final class ClientAccess implements ClusterAccess {
     }
 
     @Override
-    public boolean rebuildState(NodeId id) throws IOException {
-        return isComplete(administration.rebuildState(id));
+    public boolean rebuildState(NodeId id, @Nullable NodeId source) throws IOException {
+        return isComplete(source == null ? administration.rebuildState(id) : administration.rebuildState(id, source));
     }
 
     @Override

@@ -30,7 +30,7 @@ public interface ClusterAccess extends AutoCloseable {
     boolean readmit(NodeId id) throws IOException;
 
     /** Rebuilds a member's state, or waits a while for that; returns whether it is complete. */
-    boolean rebuildState(NodeId id) throws IOException;
+    boolean rebuildState(NodeId id, @Nullable NodeId source) throws IOException;
 
     void acceptState(NodeId id) throws IOException;
 

@@ -242,8 +242,8 @@ final class HttpAccess implements ClusterAccess {
     }
 
     @Override
-    public boolean rebuildState(NodeId id) throws IOException {
-        return isComplete(mend(id, "rebuild"));
+    public boolean rebuildState(NodeId id, @Nullable NodeId source) throws IOException {
+        return isComplete(mend(id, source == null ? "rebuild" : "rebuild/" + source));
     }
 
     @Override

@@ -13,8 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The group of commands for members. */
@@ -113,12 +115,21 @@ public final class MemberCommand {
                 "It keeps its log and its vote. Mend the cause of the difference first."
             },
             footer = {"", "Example: raftkit member rebuild 3"})
-    int rebuild(@Mixin Cluster in, @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+    int rebuild(
+            @Mixin Cluster in,
+            @Option(
+                            names = "--from",
+                            paramLabel = "ID",
+                            description = "A member whose state is right. Default: one of those that outvoted it.")
+                    @Nullable
+                    String from,
+            @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
             throws IOException {
         NodeId member = parsed(NodeId::of, id);
+        NodeId source = from == null ? null : parsed(NodeId::of, from);
         long begun = System.nanoTime();
         try (ClusterAccess cluster = in.connect()) {
-            while (!cluster.rebuildState(member)) {
+            while (!cluster.rebuildState(member, source)) {
                 in.done("node " + id + " is rebuilding: " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begun)
                         + " s");
             }

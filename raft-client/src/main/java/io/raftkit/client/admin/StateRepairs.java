@@ -4,6 +4,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.model.NodeId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for mending the state of a member, which only its own server can do. Each request completes with the index
@@ -15,9 +16,9 @@ public record StateRepairs(RaftNode node) {
     private static final int ANSWER_SECONDS = 2;
 
     /** Fails as {@link FailureCode#UNDER_WAY} if it takes long. A repeated request then waits for the same rebuild. */
-    public CompletableFuture<Long> rebuild(NodeId member) {
+    public CompletableFuture<Long> rebuild(NodeId member, @Nullable NodeId source) {
         requireOwn(member);
-        return node.rebuildState()
+        return (source == null ? node.rebuildState() : node.rebuildState(source))
                 .completeOnTimeout(0L, ANSWER_SECONDS, TimeUnit.SECONDS)
                 .thenApply(index -> {
                     if (index == 0) {

@@ -252,7 +252,13 @@ final class ServedGroup {
             case ADD_MEMBER -> members.add(Member.joining(Endpoint.parse(argument), Suffrage.LEARNER));
             case REMOVE_MEMBER -> members.remove(NodeId.of(argument));
             case READMIT_MEMBER -> members.readmit(NodeId.of(argument));
-            case REBUILD_STATE -> new StateRepairs(node).rebuild(NodeId.of(argument));
+            case REBUILD_STATE ->
+                new StateRepairs(node)
+                        .rebuild(
+                                NodeId.of(argument),
+                                request.body().isEmpty()
+                                        ? null
+                                        : NodeId.of(request.body().toUtf8()));
             case ACCEPT_STATE -> new StateRepairs(node).accept(NodeId.of(argument));
             case TRANSFER_LEADERSHIP ->
                 members.transfer(request.text().isEmpty() ? null : NodeId.of(request.text()))

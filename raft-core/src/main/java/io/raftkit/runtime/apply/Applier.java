@@ -374,7 +374,7 @@ public final class Applier {
         return isPaused || trust.isUnusable();
     }
 
-    /** Keeps the state from passing the snapshot that is to replace it. On the apply loop, as are the next three. */
+    /** Keeps the state from passing the snapshot that is to replace it. On the apply loop, as are the next four. */
     void pause(boolean value) {
         isPaused = value;
         schedule();
@@ -383,6 +383,13 @@ public final class Applier {
     /** Whether this node has the entries of a snapshot durably, and knows that they are committed. */
     boolean isInLog(Snapshot snapshot) {
         return snapshot.index() <= commitIndex && committer.isLogDurableTo(snapshot.index());
+    }
+
+    /** The last entry of the state, or of a stored snapshot if that is later. */
+    long newestOwnIndex() {
+        return Math.max(
+                Math.max(lastApplied, trust.startIndex()),
+                latest().map(Snapshot::index).orElse(0L));
     }
 
     boolean isWritingSnapshot() {

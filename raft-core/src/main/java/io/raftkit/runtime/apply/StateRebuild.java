@@ -1,6 +1,8 @@
 package io.raftkit.runtime.apply;
 
+import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message;
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.StorageException;
@@ -8,6 +10,7 @@ import io.raftkit.error.UnreachableException;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.Availability;
+import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -18,6 +21,7 @@ import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +53,9 @@ public final class StateRebuild {
     /** Election timeouts between two attempts to mend a damaged state. */
     private static final int RETRY_TIMEOUTS = 20;
 
+    /** A snapshot that is being written shows no progress, and may hang. */
+    private static final Duration MAX_WRITING_TIME = Duration.ofMinutes(30);
+
     private static final int MAX_WAITING = 1_000;
 
     private final NodeSettings settings;
@@ -58,10 +65,15 @@ public final class StateRebuild {
     private final SnapshotReceiver receiver;
     private final Peers peers;
     private final Availability availability;
+    private final Inbox inbox;
     private final Lifecycle lifecycle;
     private final EventLoop apply;
     private final long electionTimeout;
+
+    // Guarded by this object: a request must join a rebuild also while its restore blocks the apply loop.
     private final List<CompletableFuture<Long>> waiting = new ArrayList<>();
+    private boolean isUnderWay;
+    private @Nullable NodeId namedSource;
 
     private @Nullable Attempt attempt;
     private volatile long nextMending = Long.MIN_VALUE;
@@ -75,6 +87,7 @@ public final class StateRebuild {
             SnapshotReceiver receiver,
             Peers peers,
             Availability availability,
+            Inbox inbox,
             Lifecycle lifecycle,
             NodeLoops loops) {
         this.settings = settings;
@@ -84,22 +97,28 @@ public final class StateRebuild {
         this.receiver = receiver;
         this.peers = peers;
         this.availability = availability;
+        this.inbox = inbox;
         this.lifecycle = lifecycle;
         this.apply = loops.apply();
         this.electionTimeout = settings.config().electionTimeout().toNanos();
     }
 
-    /** See {@code RaftNode.rebuildState}. From any thread. */
-    public void request(CompletableFuture<Long> answer) {
-        execute(() -> {
-            waiting.removeIf(CompletableFuture::isDone);
-            if (waiting.size() >= MAX_WAITING) {
-                answer.completeExceptionally(new OverloadedException(settings + " is already rebuilding its state"));
-            } else {
-                waiting.add(answer);
-                begin();
-            }
-        });
+    /** See {@code RaftNode.rebuildState}; null for any suitable source. From any thread. */
+    public synchronized void request(@Nullable NodeId source, CompletableFuture<Long> answer) {
+        waiting.removeIf(CompletableFuture::isDone);
+        if (waiting.size() >= MAX_WAITING || (isUnderWay && source != null && !source.equals(namedSource))) {
+            throw new OverloadedException(settings + " is already rebuilding its state: try again later");
+        }
+        if (source != null && !peers.members().contains(source)) {
+            throw new InvalidRequestException("the source must be one of the other members, " + peers.members());
+        }
+        if (!isUnderWay && source == null && trust.majority().isEmpty() && trust.damage() == null) {
+            throw new InvalidRequestException(
+                    settings + " is neither outvoted nor damaged. To replace its state anyway,"
+                            + " name a member whose state is right (--from)");
+        }
+        waiting.add(answer);
+        begin(source);
     }
 
     /** Begins a rebuild if the state is damaged. From any thread. */
@@ -107,19 +126,34 @@ public final class StateRebuild {
         if (trust.damage() != null
                 && apply.nanoTime() >= nextMending
                 && !peers.members().isEmpty()) {
-            nextMending = Long.MAX_VALUE;
-            execute(this::begin);
+            begin(null);
         }
     }
 
-    private void begin() {
-        if (attempt == null) {
-            List<NodeId> majority =
-                    trust.majority().stream().filter(peers::isMember).toList();
-            trust.rebuilding(true);
-            attempt = new Attempt(majority.isEmpty() ? peers.members() : majority);
-            attempt.ask();
+    private synchronized void begin(@Nullable NodeId source) {
+        if (!isUnderWay) {
+            isUnderWay = true;
+            namedSource = source;
+            execute(() -> {
+                trust.rebuilding(true);
+                inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
+                attempt = new Attempt(source == null ? suitableSources() : List.of(source));
+                attempt.ask();
+            });
         }
+    }
+
+    private List<NodeId> suitableSources() {
+        List<NodeId> majority =
+                trust.majority().stream().filter(peers::isMember).toList();
+        return majority.isEmpty() ? peers.members() : majority;
+    }
+
+    private synchronized List<CompletableFuture<Long>> takeWaiting() {
+        List<CompletableFuture<Long>> answers = List.copyOf(waiting);
+        waiting.clear();
+        isUnderWay = false;
+        return answers;
     }
 
     /** Takes the request of another member. From any thread. */
@@ -155,6 +189,7 @@ public final class StateRebuild {
 
         private volatile long progressedAt = begunAt;
         private @Nullable NodeId source;
+        private long chosenAt;
 
         /** The entry that the snapshot must contain; 0 until applying is paused. */
         private long minIndex;
@@ -199,11 +234,14 @@ public final class StateRebuild {
                 LOG.info("{} rebuilds its state from {}", settings, from);
                 source = from;
                 applier.pause(true);
-                minIndex = Math.max(Math.max(1, trust.startIndex()), applier.lastApplied());
+                minIndex = Math.max(1, applier.newestOwnIndex());
+                chosenAt = apply.nanoTime();
                 progressed();
             } else if (from.equals(source)) {
                 if (snapshot == null || applier.isWritingSnapshot()) {
-                    progressed();
+                    if (apply.nanoTime() - chosenAt < MAX_WRITING_TIME.toNanos()) {
+                        progressed();
+                    }
                 } else if (snapshot.index() >= minIndex && applier.isInLog(snapshot)) {
                     receiver.onOffer(from, snapshot, minIndex, this);
                 }
@@ -261,9 +299,7 @@ public final class StateRebuild {
             trust.rebuilding(false);
             applier.pause(false);
             nextMending = apply.nanoTime() + timeoutsUntilMending * electionTimeout;
-            List<CompletableFuture<Long>> answers = List.copyOf(waiting);
-            waiting.clear();
-            return answers;
+            return takeWaiting();
         }
     }
 }

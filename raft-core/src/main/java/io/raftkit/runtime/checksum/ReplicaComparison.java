@@ -2,6 +2,7 @@ package io.raftkit.runtime.checksum;
 
 import static io.raftkit.runtime.checksum.RunChecksums.RUN;
 
+import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message.ChecksumsResponse;
 import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.consensus.RaftCore;
@@ -12,6 +13,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.runtime.checksum.LeaderComparison.Reach;
 import io.raftkit.runtime.node.EventReporter;
+import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -48,6 +50,7 @@ public final class ReplicaComparison {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);
 
     private static final int HEARTBEATS_PER_ROUND = 5;
+    private static final int ROUNDS_BETWEEN_SAVES = 20;
 
     /** The most messages that wait for the apply loop. Further ones are dropped: the next round repeats them. */
     private static final int MAX_WAITING = 64;
@@ -57,6 +60,7 @@ public final class ReplicaComparison {
     private final Peers peers;
     private final EventReporter reporter;
     private final StateTrust trust;
+    private final Inbox inbox;
     private final Lifecycle lifecycle;
     private final EventLoop apply;
     private final LeaderComparison asLeader;
@@ -82,6 +86,7 @@ public final class ReplicaComparison {
             Peers peers,
             EventReporter reporter,
             StateTrust trust,
+            Inbox inbox,
             Lifecycle lifecycle,
             NodeLoops loops) {
         this.settings = settings;
@@ -89,6 +94,7 @@ public final class ReplicaComparison {
         this.peers = peers;
         this.reporter = reporter;
         this.trust = trust;
+        this.inbox = inbox;
         this.lifecycle = lifecycle;
         this.apply = loops.apply();
         this.asLeader = new LeaderComparison(settings, checksums, new Host());
@@ -203,7 +209,19 @@ public final class ReplicaComparison {
         open.majority(peers.configuration()).ifPresent(majority -> {
             poll = null;
             trust.outvoted(majority);
+            inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
+            storeMarkLater();
         });
+    }
+
+    private void storeMarkLater() {
+        apply.schedule(
+                ROUNDS_BETWEEN_SAVES * roundNanos,
+                () -> execute(() -> {
+                    if (!trust.storeMark()) {
+                        storeMarkLater();
+                    }
+                }));
     }
 
     /** See {@code RaftNode.acceptState}. Forgets the checksums, which would show the same difference. From any thread. */

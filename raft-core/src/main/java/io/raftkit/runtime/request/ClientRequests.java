@@ -155,8 +155,8 @@ public final class ClientRequests {
     }
 
     /** See {@code RaftNode.rebuildState}. */
-    public CompletableFuture<Long> rebuildState() {
-        return mend(StartedNode::rebuildState);
+    public CompletableFuture<Long> rebuildState(@Nullable NodeId source) {
+        return mend((started, answer) -> started.rebuildState(source, answer));
     }
 
     /** See {@code RaftNode.acceptState}. */
@@ -167,10 +167,11 @@ public final class ClientRequests {
     private CompletableFuture<Long> mend(BiConsumer<StartedNode, CompletableFuture<Long>> request) {
         return submit(Request.ADMINISTRATION, started -> {
             CompletableFuture<Long> answer = new RequestFuture<>(this::isOwnThread);
+            request.accept(started, answer);
             Runnable fail = () -> answer.completeExceptionally(lifecycle.stopped());
             onStop(fail);
             var unused = answer.whenComplete((index, failure) -> forget(fail));
-            request.accept(started, answer);
+
             return answer;
         });
     }

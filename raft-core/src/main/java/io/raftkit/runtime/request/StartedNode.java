@@ -1,5 +1,6 @@
 package io.raftkit.runtime.request;
 
+import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.NodeLoops;
@@ -8,6 +9,7 @@ import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.state.StateTrust;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The parts of a started node that handle the requests of clients. */
 public interface StartedNode {
@@ -34,7 +36,7 @@ public interface StartedNode {
     CompletableFuture<Snapshot> takeSnapshot();
 
     /** See {@code RaftNode.rebuildState}. */
-    void rebuildState(CompletableFuture<Long> answer);
+    void rebuildState(@Nullable NodeId source, CompletableFuture<Long> answer);
 
     /** See {@code RaftNode.acceptState}. */
     void acceptState(CompletableFuture<Long> answer);

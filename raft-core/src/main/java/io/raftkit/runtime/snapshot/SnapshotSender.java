@@ -149,7 +149,7 @@ public final class SnapshotSender {
             long first = firstIndex.getAsLong(); // before latest(): the log is compacted only after a newer snapshot
             Optional<Snapshot> latest;
             try {
-                latest = store.latest();
+                latest = store.latest().filter(trust::mayGive);
             } catch (IOException | RuntimeException e) {
                 LOG.warn("{} cannot read the snapshot to offer to {}, and will try again", settings, effect.to(), e);
                 reporter.snapshotFailed(SnapshotProgress.Activity.SENDING, e);
@@ -175,6 +175,7 @@ public final class SnapshotSender {
         onBulkLoop(() -> {
             try {
                 Snapshot latest = store.latest()
+                        .filter(trust::mayGive)
                         .filter(found -> found.index() >= minIndex)
                         .orElse(null);
                 if (latest == null) {
@@ -315,6 +316,7 @@ public final class SnapshotSender {
 
     private Optional<Snapshot> find(SnapshotId id) throws IOException {
         return store.list().stream()
+                .filter(trust::mayGive)
                 .filter(snapshot -> snapshot.id().equals(id))
                 .findFirst();
     }

@@ -24,10 +24,15 @@ public record Outvoted(ReplicaDifference difference, List<NodeId> majority, long
 
     /** The mark that applies to the state or snapshot up to {@code index}. A damaged note counts as a mark. */
     public static Optional<Outvoted> of(NodeId node, Bytes note, long index) {
-        return Optional.of(note)
-                .filter(any -> !note.isEmpty())
-                .map(any -> decode(node, note))
-                .filter(mark -> mark.replacedAt == 0 || (index > 0 && index < mark.replacedAt));
+        return in(node, note).filter(mark -> mark.appliesTo(index));
+    }
+
+    static Optional<Outvoted> in(NodeId node, Bytes note) {
+        return note.isEmpty() ? Optional.empty() : Optional.of(decode(node, note));
+    }
+
+    boolean appliesTo(long index) {
+        return replacedAt == 0 || (index > 0 && index < replacedAt);
     }
 
     private static Outvoted decode(NodeId node, Bytes note) {

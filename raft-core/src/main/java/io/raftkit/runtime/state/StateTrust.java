@@ -6,6 +6,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
@@ -44,6 +45,9 @@ public final class StateTrust {
     private volatile boolean isUnusable;
     private volatile boolean isRebuilding;
 
+    /** Earlier snapshots are of a state that has differed. */
+    private volatile long replacedAt;
+
     /** The last follower that this node has denied its snapshot. */
     private volatile @Nullable NodeId denied;
 
@@ -59,10 +63,15 @@ public final class StateTrust {
     public void recover(long index) {
         startIndex = index;
         try {
-            Outvoted.of(settings.self(), store.note(), index).ifPresent(found -> {
-                difference = found.difference();
-                mark = found;
-                isMarkStored = true;
+            Outvoted.in(settings.self(), store.note()).ifPresent(found -> {
+                replacedAt = found.replacedAt();
+                if (found.appliesTo(index)) {
+                    difference = found.difference();
+                    // A mark that has returned must also cover the snapshots to come.
+                    mark = new Outvoted(found.difference(), found.majority(), 0);
+                    isMarkStored = found.replacedAt() == 0;
+                    storeMark();
+                }
             });
         } catch (IOException e) {
             throw new StorageException(settings + ": the note of its snapshot store cannot be read: " + e, e);
@@ -81,10 +90,19 @@ public final class StateTrust {
 
     /** Marks this node, which was named. */
     public void outvoted(List<NodeId> majority) {
-        Outvoted next = new Outvoted(Objects.requireNonNull(difference), majority, 0);
-        isMarkStored = tryToSave(next) && store.isDurable();
-        mark = next;
+        isMarkStored = false;
+        mark = new Outvoted(Objects.requireNonNull(difference), majority, 0);
+        storeMark();
         consequences().ifPresent(text -> LOG.error("{}", text));
+    }
+
+    /** Saves a mark that is not stored yet, for example because the disk was full. Returns whether that is done. */
+    public boolean storeMark() {
+        Outvoted present = mark;
+        if (present != null && !isMarkStored) {
+            isMarkStored = tryToSave(present);
+        }
+        return present == null || isMarkStored;
     }
 
     private boolean tryToSave(Outvoted next) {
@@ -155,6 +173,11 @@ public final class StateTrust {
         return difference == null && !avoidsLeading();
     }
 
+    /** Whether another member may get this snapshot. */
+    public boolean mayGive(Snapshot snapshot) {
+        return !isOutvoted() && snapshot.index() >= replacedAt;
+    }
+
     /** Why no snapshot may be taken now; null if one may. It would displace an intact one, or the one being fetched. */
     public @Nullable String objectionToSnapshot() {
         return damage != null ? damage : isRebuilding ? "its state is being rebuilt" : null;
@@ -174,10 +197,11 @@ public final class StateTrust {
 
     /** The state is now that of another member's snapshot. */
     public void replaced(long index) {
-        Outvoted former = mark;
+        ReplicaDifference former = difference;
         if (former != null) {
+            replacedAt = index;
             // If this fails, the next start finds the old mark, and the operator repeats the command.
-            var unused = tryToSave(new Outvoted(former.difference(), former.majority(), index));
+            var unused = tryToSave(new Outvoted(former, majority(), index));
         }
         damage = null;
         isUnusable = false;
@@ -188,6 +212,7 @@ public final class StateTrust {
     public void accept() throws IOException {
         if (mark != null) {
             store.saveNote(Bytes.EMPTY);
+            replacedAt = 0;
         }
         forgetDifference();
     }
@@ -210,7 +235,9 @@ public final class StateTrust {
         return Optional.of(present.difference().description() + ". " + settings + " is outvoted, so it is not ready and"
                 + " gives no snapshot or backup (outvoteReplicas=false only reports). Mend the cause and run 'raftkit"
                 + " member rebuild " + member + "', or " + accept + " after a false alarm"
-                + (isMarkStored ? "" : ". Its snapshot store has not kept this mark, so a restart forgets it")
+                + (isMarkStored && store.isDurable()
+                        ? ""
+                        : ". Its snapshot store has not kept this mark, so a restart forgets it")
                 + (waiting == null
                         ? ""
                         : ". " + waiting + " cannot catch up without its snapshot: start another member, or release"

@@ -2,9 +2,20 @@ package io.raftkit.runtime.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.model.Snapshot;
+import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.SnapshotStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +38,36 @@ class OutvotedTest {
         assertThat(Outvoted.of(N1, note, 100)).contains(mark(900));
         assertThat(Outvoted.of(N1, note, 899)).contains(mark(900));
         assertThat(Outvoted.of(N1, note, 900)).isEmpty();
+    }
+
+    private static StateTrust startingAt(long index, SnapshotStore store) {
+        StateTrust trust = new StateTrust(
+                new NodeSettings(
+                        GroupId.DEFAULT,
+                        N1,
+                        List.of(new Endpoint(N1, "memory:n1")),
+                        null,
+                        RaftConfig.DEFAULTS,
+                        () -> 0),
+                store);
+        trust.recover(index);
+        return trust;
+    }
+
+    @Test
+    void aSnapshotFromBeforeTheRebuildIsNotGivenAndBringsTheMarkBackForGood() {
+        MemorySnapshotStore store = new MemorySnapshotStore();
+        store.saveNote(mark(900).encode());
+
+        assertThat(startingAt(900, store).mayGive(snapshotAt(900))).isTrue();
+        assertThat(startingAt(900, store).mayGive(snapshotAt(800))).isFalse();
+        assertThat(startingAt(800, store).isOutvoted()).isTrue();
+        assertThat(startingAt(1200, store).isOutvoted()).isTrue();
+    }
+
+    private static Snapshot snapshotAt(long index) {
+        return new Snapshot(
+                new SnapshotMetadata(new LogId(1, index), 1, new Configuration(ClusterId.NONE, List.of()), 0), 0, 0);
     }
 
     @Test

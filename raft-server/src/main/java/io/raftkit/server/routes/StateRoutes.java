@@ -14,13 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code POST /members/{id}/rebuild} and {@code /members/{id}/accept}, which are passed on to that member's server.
+ * {@code POST /members/{id}/rebuild[/{source}]} and {@code /members/{id}/accept}, passed on to that member's server.
  *
  * @param next answers all other paths
  */
 record StateRoutes(RaftNode node, OtherServers others, RequestHandler next) implements RequestHandler {
 
-    private static final Pattern PATH = Pattern.compile("/members/([^/=]+)/(rebuild|accept)");
+    private static final Pattern PATH = Pattern.compile("/members/([^/=]+)/(accept|rebuild(?:/([^/=]+))?)");
 
     @Override
     public CompletableFuture<HttpResponse> route(HttpRequest request) {
@@ -36,13 +36,14 @@ record StateRoutes(RaftNode node, OtherServers others, RequestHandler next) impl
                 .thenCompose(member -> Optional.of(member)
                         .filter(id -> !id.equals(node.id()))
                         .flatMap(id -> others.passOn(id, request))
-                        .orElseGet(() -> mend(member, path.group(2))))
+                        .orElseGet(() -> mend(member, path)))
                 .exceptionally(CodedResponses::ofChange);
     }
 
-    private CompletableFuture<HttpResponse> mend(NodeId member, String how) {
+    private CompletableFuture<HttpResponse> mend(NodeId member, Matcher path) {
+        NodeId source = path.group(3) == null ? null : NodeId.of(path.group(3));
         StateRepairs repairs = new StateRepairs(node);
-        return (how.equals("rebuild") ? repairs.rebuild(member) : repairs.accept(member))
+        return (path.group(2).equals("accept") ? repairs.accept(member) : repairs.rebuild(member, source))
                 .thenApply(index -> HttpResponse.text("up to entry " + index + "\n"));
     }
 }

@@ -8,10 +8,14 @@ import io.raftkit.fixtures.Eventually;
 import io.raftkit.fixtures.Text;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.recovery.Survivor;
 import io.raftkit.server.Backups;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
+import io.raftkit.snapshot.FileSnapshotStore;
+import io.raftkit.storage.mapdb.MapDbLogStore;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -95,12 +99,24 @@ class RecoverUntilIT {
     }
 
     private String recover(int exitCode, Object until, Object... more) {
+        return raftkit(
+                exitCode,
+                Stream.concat(
+                                Stream.of(
+                                        "recover",
+                                        "--data",
+                                        directory.resolve("old"),
+                                        "--group",
+                                        GROUP,
+                                        "--until",
+                                        until),
+                                Stream.of(more))
+                        .toArray());
+    }
+
+    private static String raftkit(int exitCode, Object... words) {
         StringWriter output = new StringWriter();
-        String[] arguments = Stream.concat(
-                        Stream.of("recover", "--data", directory.resolve("old"), "--group", GROUP, "--until", until),
-                        Stream.of(more))
-                .map(String::valueOf)
-                .toArray(String[]::new);
+        String[] arguments = Stream.of(words).map(String::valueOf).toArray(String[]::new);
         assertThat(Main.commandLine()
                         .setOut(new PrintWriter(output))
                         .setErr(new PrintWriter(output))
@@ -194,6 +210,28 @@ class RecoverUntilIT {
             assertThat(recovered.timestamp()).isGreaterThan(wrong.timestamp());
             assertThat(recovered.configuration().clusterId())
                     .isNotEqualTo(wrong.configuration().clusterId());
+        }
+    }
+
+    @Test
+    void theSnapshotOfAnOutvotedServerIsNeitherRecoveredNorExported() throws IOException {
+        long good;
+        try (RaftServer server = start("old")) {
+            good = snapshotAfterOnePoint(node(server));
+            write(node(server), "ada 40");
+        }
+        Path old = directory.resolve("old");
+        Files.writeString(old.resolve("snapshots/note.txt"), "outvoted in entries 1 to 9 by n2 n3\nn1 differs\n");
+
+        assertThat(recover(1, good)).contains("was outvoted: n1 differs");
+        assertThat(raftkit(1, "snapshot", "export", "--data", old, "--file", directory.resolve("copy")))
+                .contains("was outvoted: n1 differs");
+        try (Survivor survivor = Survivor.open(
+                GROUP,
+                NodeId.of("n1"),
+                MapDbLogStore.open(old.resolve("log")),
+                FileSnapshotStore.open(old.resolve("snapshots")))) {
+            assertThat(survivor.damage()).contains("it was outvoted: n1 differs");
         }
     }
 }

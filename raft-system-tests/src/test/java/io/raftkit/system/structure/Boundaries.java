@@ -91,6 +91,7 @@ public final class Boundaries {
                             "client.backup.*",
                             "damage.*",
                             "runtime.StoreCheck",
+                            "runtime.state.Outvoted",
                             "server.setup.*",
                             "transport.netty.tls.HttpsTrust")),
             Map.entry("raft-spring-boot-starter", Set.of("runtime.state.UsedStateMachines")),
