@@ -7,6 +7,7 @@ import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ref.Reference;
 import java.nio.file.Files;
@@ -126,9 +127,12 @@ final class ChildProcess implements AutoCloseable {
 
     /** In the child: does nothing more, and keeps the garbage collector from closing the store's files. */
     static void awaitKill(Object store) throws IOException {
-        new FileInputStream(FileDescriptor.in).transferTo(OutputStream.nullOutputStream()); // ends with the test
-        Reference.reachabilityFence(store);
-        Runtime.getRuntime().halt(1);
+        try (InputStream openUntilTheTestEnds = new FileInputStream(FileDescriptor.in)) {
+            openUntilTheTestEnds.transferTo(OutputStream.nullOutputStream());
+        } finally {
+            Reference.reachabilityFence(store);
+            Runtime.getRuntime().halt(1);
+        }
     }
 
     /** Runs a child, with the arguments of the constructor. */

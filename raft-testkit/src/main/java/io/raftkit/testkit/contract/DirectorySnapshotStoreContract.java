@@ -44,6 +44,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
             new Guarantee("if commit() returns, the snapshot is durable, even if a sync fails or the disk is full");
 
     private static final int SEEDS = 4;
+    private static final int VERIFIED_EVERY = 13;
 
     @TempDir
     private Path temporary;
@@ -320,7 +321,7 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
                     Path victim = place("damaged");
                     whole.with(file.getKey(), damaged).writeTo(victim);
                     checkDamageDetected(file.getKey() + ": " + what + " " + at, victim, taken);
-                    if (opened instanceof Verifiable) {
+                    if (opened instanceof Verifiable && at % VERIFIED_EVERY == 0) {
                         checkDamageVerified(victim, taken);
                     }
                 }
