@@ -1,10 +1,12 @@
 package io.raftkit.recovery;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.state.Outvoted;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -27,16 +29,30 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
         try (SnapshotStore source = from.snapshots.get()) {
             source.claim(group, self);
             Optional<Snapshot> latest;
+            Bytes note;
             try (SnapshotStore target = to.snapshots.get()) {
                 if (source.isDurable() && !target.isDurable()) {
                     throw StoreMove.refusal(self, "the target's snapshots are not durable");
                 }
                 target.claim(group, self);
                 latest = copy(source, target, log);
+                // If the log stays, this may be a repetition after the node has run on the target.
+                note = from.log.equals(to.log) && source.note().isEmpty() ? target.note() : source.note();
+                target.saveNote(note);
             }
             try (SnapshotStore target = to.snapshots.get()) {
                 target.claim(group, self);
                 verify(target, latest.orElse(null));
+                // The note stays after a rebuild, and then concerns only the snapshots from before it.
+                long oldest =
+                        target.list().stream().mapToLong(Snapshot::index).min().orElse(0);
+                if (!target.note().equals(note)
+                        && Outvoted.of(self, note, oldest).isPresent()) {
+                    throw StoreMove.refusal(
+                            self,
+                            "the node was outvoted, and the target would forget that: implement"
+                                    + " SnapshotStore.saveNote, or rebuild the state and take two snapshots");
+                }
             }
         }
     }

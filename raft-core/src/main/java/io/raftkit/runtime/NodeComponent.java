@@ -8,6 +8,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.StateRebuild;
+import io.raftkit.runtime.checksum.FirstState;
 import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeLoops;
@@ -38,6 +39,8 @@ interface NodeComponent extends StartedNode {
     ClientAddresses clientAddresses();
 
     Applier applier();
+
+    FirstState firstState();
 
     StateRebuild rebuild();
 

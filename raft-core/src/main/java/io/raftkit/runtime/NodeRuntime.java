@@ -4,6 +4,7 @@ import io.raftkit.consensus.RaftCore;
 import io.raftkit.consensus.RecoveredState;
 import io.raftkit.error.StorageException;
 import io.raftkit.libraries.Library;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
@@ -180,6 +181,7 @@ public final class NodeRuntime implements AutoCloseable {
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
 
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
+            noteFirstState(wired, position, state);
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();
@@ -192,6 +194,21 @@ public final class NodeRuntime implements AutoCloseable {
                 throw new IllegalStateException(settings + " cannot start: " + explanation, e);
             });
             throw e;
+        }
+    }
+
+    /** A log that has lost its first entry can give it to no other member. */
+    private void noteFirstState(NodeComponent wired, @Nullable StatePosition position, RecoveredState state) {
+        if (position != null) {
+            StateOwner owner = position.owner();
+            wired.firstState().resume(owner == null ? Bytes.EMPTY : owner.firstState());
+        } else if (settings.config().compareReplicas() && state.log().base().index() == 0) {
+            long snapshotIndex = state.snapshot() == null ? 0 : state.snapshot().index();
+            wired.firstState()
+                    .measure(
+                            snapshotIndex,
+                            ports.log().isDurable(),
+                            wired.loops().apply());
         }
     }
 

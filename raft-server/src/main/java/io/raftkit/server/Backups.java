@@ -158,7 +158,7 @@ public final class Backups {
                         new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file))) {
             long total = backup.snapshot().sizeBytes();
             Snapshot first = server.into(
-                    ServedNode.log(stores, data),
+                    ServedNode.log(stores, data, false),
                     ServedNode.snapshots(stores, data),
                     backup,
                     done -> progress.update(done, total));

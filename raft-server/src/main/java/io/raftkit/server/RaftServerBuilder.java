@@ -94,7 +94,8 @@ public final class RaftServerBuilder {
 
     /**
      * The data directory of this node alone, which is created if necessary. It must outlive the process. A new one may
-     * contain only hidden entries and those of the file system, such as {@code lost+found}. It may also be the
+     * contain only hidden entries and those of the file system, such as {@code lost+found}, empty directories
+     * {@code log}, {@code state} and {@code snapshots}, and the files of your own stores. It may also be the
      * directory of a node that was built without a server, with {@code log} and {@code snapshots}.
      */
     public RaftServerBuilder directory(Path value) {
@@ -150,7 +151,10 @@ public final class RaftServerBuilder {
         return this;
     }
 
-    /** Replaces the log in the subdirectory {@code log}. With this and {@link #snapshots}, no directory is needed. */
+    /**
+     * Replaces the log in the subdirectory {@code log}. With this and {@link #snapshots}, no directory is needed. A
+     * directory refuses another log than it has had: move the data with {@link RaftServer#storesIn}.
+     */
     public RaftServerBuilder log(LogStore value) {
         return with(Settings.LOG, value);
     }

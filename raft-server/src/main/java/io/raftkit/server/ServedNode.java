@@ -70,7 +70,7 @@ final class ServedNode implements Served {
         ServerDirectory directory = directory();
         FormerMembers former = new FormerMembers(directory == null ? null : directory.removed());
         events = new NodeEvents(plan, former);
-        LogStore log = log(spec.stores(), directory);
+        LogStore log = log(spec.stores(), directory, !plan.others().isEmpty());
         StateMachine machine = stateMachine(lone, directory);
         SnapshotStore snapshots = snapshots(spec.stores(), directory);
         RaftNodeBuilder builder = lone.builder()
@@ -137,15 +137,17 @@ final class ServedNode implements Served {
         return machine;
     }
 
-    static LogStore log(StoreSpec stores, @Nullable ServerDirectory directory) {
+    static LogStore log(StoreSpec stores, @Nullable ServerDirectory directory, boolean hasOthers) {
         if (directory == null) {
             return Objects.requireNonNullElseGet(stores.ownLog(), MemoryLogStore::new);
         }
         if (stores.ownLog() != null) {
             return directory.binding().guard(stores.ownLog());
         }
-        directory.binding().requireDefaultLog();
-        return directory.binding().guard(MapDbLogStore.open(directory.log(), stores.logOptions()));
+        return directory
+                .binding()
+                .ofDefaultLog(hasOthers)
+                .guard(MapDbLogStore.open(directory.log(), stores.logOptions()));
     }
 
     static SnapshotStore snapshots(StoreSpec stores, @Nullable ServerDirectory directory) {

@@ -54,6 +54,7 @@ public final class ReplicaComparison {
 
     private final NodeSettings settings;
     private final RunChecksums checksums;
+    private final FirstStateComparison firstStates;
     private final Peers peers;
     private final EventReporter reporter;
     private final StateTrust trust;
@@ -79,6 +80,7 @@ public final class ReplicaComparison {
     ReplicaComparison(
             NodeSettings settings,
             RunChecksums checksums,
+            FirstStateComparison firstStates,
             Peers peers,
             EventReporter reporter,
             StateTrust trust,
@@ -86,6 +88,7 @@ public final class ReplicaComparison {
             NodeLoops loops) {
         this.settings = settings;
         this.checksums = checksums;
+        this.firstStates = firstStates;
         this.peers = peers;
         this.reporter = reporter;
         this.trust = trust;
@@ -98,7 +101,9 @@ public final class ReplicaComparison {
 
     /** The difference of this node and, while it leads, those of its followers. From any thread. */
     public List<ReplicaDifference> differences() {
-        return Stream.concat(Stream.ofNullable(trust.difference()), ofFollowers.stream())
+        return Stream.concat(
+                        Stream.ofNullable(trust.difference()),
+                        Stream.concat(ofFollowers.stream(), firstStates.differences().stream()))
                 .toList();
     }
 
@@ -120,6 +125,7 @@ public final class ReplicaComparison {
             execute(() -> {
                 isRoundWaiting.set(false);
                 asLeader.round(followers);
+                firstStates.round(followers);
             });
         }
     }
@@ -144,7 +150,11 @@ public final class ReplicaComparison {
                 named(told);
                 reporter.replicasDiffer(List.of(told));
             }
-            peers.send(from, answer(request));
+            if (!request.equals(FirstStateComparison.REQUEST) || !takesPart()) {
+                peers.send(from, answer(request));
+            } else if (checksums.lastApplied() > 0) { // until then, a snapshot may replace the first state
+                firstStates.answer(from);
+            }
         });
     }
 
@@ -169,7 +179,13 @@ public final class ReplicaComparison {
 
     /** Takes a follower's response. From any thread. */
     public void onResponse(NodeId from, ChecksumsResponse response) {
-        if (response.runs() <= MAX_RUNS) {
+        if (FirstStateComparison.isAnswer(response)) {
+            offer(() -> {
+                if (followers.containsKey(from)) {
+                    firstStates.onResponse(from, response);
+                }
+            });
+        } else if (response.runs() <= MAX_RUNS) {
             offer(() -> {
                 Poll open = poll;
                 if (open != null && open.isAnsweredBy(response)) {
@@ -215,6 +231,7 @@ public final class ReplicaComparison {
                     restored(checksums.lastApplied());
                     LOG.info("{}: an operator has accepted its state", settings);
                 }
+                firstStates.accept();
                 answer.complete(checksums.lastApplied());
             } catch (IOException | RuntimeException e) {
                 answer.completeExceptionally(new StorageException(settings + " cannot delete its mark: " + e, e));
@@ -225,7 +242,10 @@ public final class ReplicaComparison {
     /** Notes that the connection to a server was lost. From any thread. */
     public void disconnected(NodeId peer) {
         if (followers.containsKey(peer)) {
-            offer(() -> asLeader.repeat(peer));
+            offer(() -> {
+                asLeader.repeat(peer);
+                firstStates.repeat(peer);
+            });
         }
     }
 

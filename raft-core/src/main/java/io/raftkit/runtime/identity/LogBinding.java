@@ -19,9 +19,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Ties a directory to a log, wherever that is stored, by a file with the log's incarnation. With any other log, a node
  * would serve other data, or begin an empty cluster.
+ *
+ * @param isOfDefaultLog whether the node is about to use the default log, in the subdirectory {@code log}
  */
-public record LogBinding(Path directory) implements MarkedLog.Check {
+public record LogBinding(Path directory, boolean isOfDefaultLog) implements MarkedLog.Check {
     private static final Logger LOG = LoggerFactory.getLogger(LogBinding.class);
+
+    private static final String DEFAULT = " default";
+
+    public LogBinding(Path directory) {
+        this(directory, false);
+    }
 
     /** Hidden, so that earlier releases do not take it for the file of another program. */
     public Path file() {
@@ -30,7 +38,7 @@ public record LogBinding(Path directory) implements MarkedLog.Check {
 
     /** The incarnation in the file; empty before the first start. */
     public Optional<String> recorded() {
-        return read(file());
+        return read(file()).map(text -> text.replace(DEFAULT, ""));
     }
 
     /** The file in which the default log names its incarnation; empty if the directory has no such log. */
@@ -50,27 +58,38 @@ public record LogBinding(Path directory) implements MarkedLog.Check {
         return log;
     }
 
-    /** Refuses to create the default log in a directory that has had a log. */
-    public void requireDefaultLog() {
+    /**
+     * Refuses to create the default log in a directory that has had a log. The exception is a member whose default log
+     * was deleted: the others know that it has lost its data.
+     *
+     * @param hasOthers whether the server names other members, so that it begins no cluster alone
+     */
+    public LogBinding ofDefaultLog(boolean hasOthers) {
         if (recorded().isPresent() && identityOfDefaultLog().isEmpty()) {
-            throw mismatch("there is no log in " + directory.resolve("log"));
+            if (!hasOthers || !read(file()).orElse("").endsWith(DEFAULT)) {
+                throw mismatch("there is no log in " + directory.resolve("log"));
+            }
+            try {
+                DurableFiles.delete(file());
+            } catch (IOException e) {
+                throw new StorageException("cannot delete " + file() + ": " + e, e);
+            }
         }
+        return new LogBinding(directory, true);
     }
 
     @Override
     public Incarnation incarnationFor(RecoveredLog log) {
         String found = log.incarnation().toString();
         Optional<String> recorded = recorded();
-        if (recorded.equals(Optional.of(found))) {
-            return log.incarnation();
-        }
+
         // A store that has set a damaged log aside says so. Earlier releases, and a restore, leave no file.
         boolean fits = recorded.isPresent()
                 ? log.former() != null
                         && (log.lastIndex() == 0
                                 || recorded.get().equals(log.former().toString()))
                 : log.lastIndex() > 0 || identityOfDefaultLog().orElse(found).contains(found);
-        if (!fits) {
+        if (!fits && !recorded.equals(Optional.of(found))) {
             throw mismatch("the node's log " + (log.isEmpty() ? "is empty" : "has the incarnation " + found));
         }
         record(log.incarnation());
@@ -79,9 +98,13 @@ public record LogBinding(Path directory) implements MarkedLog.Check {
 
     /** Writes the file. A full disk must not stop a start, so a failure leaves that to the next one. */
     public void record(Incarnation incarnation) {
+        String text = incarnation + (isOfDefaultLog ? DEFAULT : "");
+        if (read(file()).equals(Optional.of(text))) {
+            return;
+        }
         try {
             DurableFiles.createDirectories(directory);
-            DurableFiles.write(file(), Bytes.utf8(incarnation + "\n"));
+            DurableFiles.write(file(), Bytes.utf8(text + "\n"));
         } catch (IOException e) {
             LOG.warn("cannot write {}: {}", file(), e.toString());
         }
@@ -93,7 +116,7 @@ public record LogBinding(Path directory) implements MarkedLog.Check {
                 .orElse("in " + directory.resolve("log"));
         return new StorageException(directory + " belongs to the log " + own + ", but " + found
                 + ". Nothing was changed: start with that log, or move it to the new store with Stores.moveTo."
-                + " If it is lost, empty the directory, and re-add the node as a learner");
+                + " To go on without it, delete " + (recorded().isPresent() ? file() : directory.resolve("log")));
     }
 
     /** The text of a small file, if that exists. */

@@ -10,6 +10,7 @@ import io.raftkit.model.Proposal;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.checksum.FirstState;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.state.ApplicationState;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedState {
     private final ApplicationState application;
     private final StateMachine machine;
+    private final FirstState first;
     private final EventFeed events;
     private final RunChecksums checksums;
     private final Consumer<Bytes> publisher;
@@ -42,13 +44,18 @@ public final class ReplicatedState {
 
     /** A state that belongs to no node, and is not compared with that of other members. */
     public ReplicatedState(ApplicationState application, EventFeed events) {
-        this(application, events, new RunChecksums(false), null);
+        this(application, events, new RunChecksums(false), new FirstState(application), null);
     }
 
     @Inject
     ReplicatedState(
-            ApplicationState application, EventFeed events, RunChecksums checksums, @Nullable StateOwner owner) {
+            ApplicationState application,
+            EventFeed events,
+            RunChecksums checksums,
+            FirstState first,
+            @Nullable StateOwner owner) {
         this.owner = owner;
+        this.first = first;
         this.application = application;
         this.machine = application.machine();
         this.events = events;
@@ -139,6 +146,7 @@ public final class ReplicatedState {
                 SnapshotContent.read(source, metadata.configuration().levels());
         machine.restore(application.names().requireToRestore(content.state()));
         sessions = content.sessions();
+        first.restored(metadata.lastIncluded().index());
         Optional<DurableStateMachine> durable = application.durable();
         if (durable.isPresent()) {
             durable.get().commit(position(metadata)).finish();
@@ -147,7 +155,7 @@ public final class ReplicatedState {
 
     /** The position that a durable state machine must commit together with the state. */
     public Bytes position(SnapshotMetadata metadata) {
-        return new StatePosition(metadata, sessions, owner).encode();
+        return new StatePosition(metadata, sessions, owner == null ? null : owner.with(first)).encode();
     }
 
     /** Continues with the state on disk, if that is the one after {@code last}. */

@@ -1,9 +1,11 @@
 package io.raftkit.runtime.session;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
-import java.io.DataInput;
+import io.raftkit.runtime.checksum.FirstState;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.UUID;
@@ -12,19 +14,31 @@ import java.util.UUID;
  * The node that has committed a state on disk.
  *
  * @param incarnation the incarnation of the node's log
+ * @param firstState the digest of the node's state before entry 1; empty if that is unknown
  */
-public record StateOwner(GroupId group, NodeId node, Incarnation incarnation) {
+public record StateOwner(GroupId group, NodeId node, Incarnation incarnation, Bytes firstState) {
+    public StateOwner(GroupId group, NodeId node, Incarnation incarnation) {
+        this(group, node, incarnation, Bytes.EMPTY);
+    }
+
+    StateOwner with(FirstState first) {
+        return new StateOwner(group, node, incarnation, first.digest());
+    }
+
     void writeTo(DataOutput target) throws IOException {
         target.writeUTF(group.value());
         target.writeUTF(node.value());
         target.writeLong(incarnation.value().getMostSignificantBits());
         target.writeLong(incarnation.value().getLeastSignificantBits());
+        target.writeByte(firstState.length());
+        target.write(firstState.toByteArray());
     }
 
-    static StateOwner readFrom(DataInput source) throws IOException {
+    static StateOwner readFrom(DataInputStream source) throws IOException {
         return new StateOwner(
                 GroupId.of(source.readUTF()),
                 NodeId.of(source.readUTF()),
-                new Incarnation(new UUID(source.readLong(), source.readLong())));
+                new Incarnation(new UUID(source.readLong(), source.readLong())),
+                Bytes.wrap(source.readNBytes(Math.max(0, source.read())))); // 0.3.0 ends before it
     }
 }

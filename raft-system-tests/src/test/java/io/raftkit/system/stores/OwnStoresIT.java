@@ -17,8 +17,10 @@ import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.ServerRole;
 import io.raftkit.server.Backups;
 import io.raftkit.server.RaftServerBuilder;
+import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.storage.mapdb.MapDbSharedLog;
 import java.io.IOException;
@@ -69,6 +71,16 @@ class OwnStoresIT {
 
         assertRefused(servers.builder(0), "was moved to another store");
         assertThat(Servers.read(start(servers.onSqlite(0)), "")).isEqualTo("x");
+    }
+
+    @Test
+    void deletedDefaultLogIsAcceptedOnlyIfOtherMembersCanNoticeIt() throws IOException {
+        start(servers.builder(0));
+        servers.close();
+        ServerDirectory.delete(servers.directory(0).resolve("log"));
+
+        assertRefused(servers.builder(0), "there is no log in");
+        assertThat(start(new Servers(root, 2).builder(0)).status().role()).isEqualTo(ServerRole.NEWCOMER);
     }
 
     @Test

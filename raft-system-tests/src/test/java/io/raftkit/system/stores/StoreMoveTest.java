@@ -9,6 +9,7 @@ import io.raftkit.examples.filelog.FileLog;
 import io.raftkit.examples.filelog.FileSnapshots;
 import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.memory.MemoryLogStore;
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
@@ -34,6 +35,7 @@ import io.raftkit.storage.mapdb.files.DurableFileVolume;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -189,6 +191,29 @@ class StoreMoveTest {
         second.moveTo(second.withSnapshots(() -> snapshots("own")), GroupId.DEFAULT, N1);
 
         assertThat(content("own")).isEqualTo(original);
+    }
+
+    @Test
+    void markOfAnOutvotedReplicaMovesOrPreventsTheMove() throws Exception {
+        fill("mapdb", BASE);
+        Bytes note = Bytes.utf8("outvoted in entries 1 to 2 by n2 n3\nit differs\n");
+        try (SnapshotStore source = snapshots("mapdb")) {
+            source.claim(GroupId.DEFAULT, N1);
+            source.saveNote(note);
+        }
+        SnapshotStore target = MemorySnapshotStore.treatedAsDurable();
+        SnapshotStore withoutNotes = (SnapshotStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SnapshotStore.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("saveNote") ? null : method.invoke(target, arguments));
+
+        assertThatThrownBy(() ->
+                        stores("mapdb").moveTo(stores("own").withSnapshots(() -> withoutNotes), GroupId.DEFAULT, N1))
+                .hasMessageContaining("was outvoted");
+        stores("mapdb").moveTo(stores("own").withSnapshots(() -> target), GroupId.DEFAULT, N1);
+
+        assertThat(target.note()).isEqualTo(note);
     }
 
     @Test
