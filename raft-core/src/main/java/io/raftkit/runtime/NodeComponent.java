@@ -54,6 +54,8 @@ interface NodeComponent extends StartedNode {
 
     HealthWatch healthWatch();
 
+    DamageWatch damageWatch();
+
     VersionCheck versionCheck();
 
     SnapshotSender snapshotSender();

@@ -20,7 +20,6 @@ import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.CommandCheck;
 import io.raftkit.runtime.request.CommandLimit;
 import io.raftkit.runtime.request.NodeSessionLink;
-import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
@@ -150,27 +149,14 @@ public final class NodeRuntime implements AutoCloseable {
                             this::featuresInUse));
             Snapshot latest = new StoreCheck(settings.self(), ports.log(), log, position)
                     .latestOfOwn(ports.snapshots(), settings.group());
-            application.claim(settings.toString(), latest != null);
+            StartingPoint start = StartingPoint.of(application, log, ports.snapshots(), latest);
+            Snapshot beginning = start.snapshot();
+            application.claim(settings.toString(), beginning != null);
             isMachineClaimed = true;
             incarnation = log.incarnation();
-            Snapshot beginning = ReplicatedState.beginning(application, log, latest);
+
             trust.recover(beginning == null ? 0 : beginning.index());
-            String address = settings.endpoint().address();
-            RecoveredState state = new RecoveredState(
-                    log,
-                    beginning,
-                    settings.members(),
-                    settings.joinAs(),
-                    ports.transport().isReachable(address) ? address : "",
-                    settings.levels(),
-                    ports.hosting().watch().beats(settings.config()),
-                    Listening.founding(settings, ports.transport()));
-            RaftCore core = RaftCore.recover(
-                    settings.self(),
-                    configOfCore(),
-                    state,
-                    settings.random(),
-                    loops.raft().nanoTime());
+            RaftCore core = recoverCore(log, start, loops);
 
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
@@ -181,7 +167,8 @@ public final class NodeRuntime implements AutoCloseable {
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
 
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
-            noteFirstState(wired, position, state);
+            noteFirstState(wired, position, log, beginning);
+            wired.damageWatch().start(start);
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();
@@ -198,18 +185,40 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /** A log that has lost its first entry can give it to no other member. */
-    private void noteFirstState(NodeComponent wired, @Nullable StatePosition position, RecoveredState state) {
+    private void noteFirstState(
+            NodeComponent wired, @Nullable StatePosition position, RecoveredLog log, @Nullable Snapshot beginning) {
         if (position != null) {
             StateOwner owner = position.owner();
             wired.firstState().resume(owner == null ? Bytes.EMPTY : owner.firstState());
-        } else if (settings.config().compareReplicas() && state.log().base().index() == 0) {
-            long snapshotIndex = state.snapshot() == null ? 0 : state.snapshot().index();
+        } else if (settings.config().compareReplicas() && log.base().index() == 0) {
+            long snapshotIndex = beginning == null ? 0 : beginning.index();
             wired.firstState()
                     .measure(
                             snapshotIndex,
                             ports.log().isDurable(),
                             wired.loops().apply());
         }
+    }
+
+    private RaftCore recoverCore(RecoveredLog log, StartingPoint start, NodeLoops loops) {
+        String address = settings.endpoint().address();
+        RecoveredState state = new RecoveredState(
+                log,
+                start.snapshot(),
+                settings.members(),
+                settings.joinAs(),
+                ports.transport().isReachable(address) ? address : "",
+                settings.levels(),
+                ports.hosting().watch().beats(settings.config()),
+                Listening.founding(settings, ports.transport()));
+        RaftCore core = RaftCore.recover(
+                settings.self(),
+                configOfCore(),
+                state,
+                settings.random(),
+                loops.raft().nanoTime());
+        start.requireSource(core.status(0).configuration().members().size() > 1);
+        return core;
     }
 
     private void connect(NodeComponent wired) {

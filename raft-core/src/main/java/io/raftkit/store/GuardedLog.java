@@ -93,6 +93,27 @@ public final class GuardedLog {
         log.sync();
     }
 
+    /** See {@link IdleMark#needsMark}. */
+    boolean needsMark() {
+        return log instanceof IdleMark marked && marked.needsMark();
+    }
+
+    /** See {@link IdleMark#isDiskFull}; false if that is not known. */
+    boolean isDiskFull() {
+        try {
+            return log instanceof IdleMark marked && marked.isDiskFull();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Takes no lock, like {@link #sync}. */
+    void mark() throws IOException {
+        if (log instanceof IdleMark marked) {
+            marked.mark();
+        }
+    }
+
     /** See {@link Preallocation#advance}. */
     void preallocate(Preallocation preallocation, Context context) {
         content.lock();

@@ -3,6 +3,8 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateRows;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.BiConsumer;
@@ -11,7 +13,7 @@ import java.util.function.BiConsumer;
  * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries, and
  * extend {@link #restore}, after which they must get their collections again.
  */
-public abstract class MapDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable {
+public abstract class MapDbStateMachine implements DurableStateMachine, StateRows, Verifiable, AutoCloseable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -22,6 +24,11 @@ public abstract class MapDbStateMachine implements DurableStateMachine, StateRow
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

@@ -4,6 +4,8 @@ import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.StateRows;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +20,7 @@ import java.util.function.BiConsumer;
  * @param <R> the results of both
  */
 public abstract class MapDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable {
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, Verifiable, AutoCloseable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -29,6 +31,11 @@ public abstract class MapDbTypedStateMachine<C, Q, R>
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.raftkit.storage.rocksdb;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateRows;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -12,7 +14,7 @@ import java.util.function.BiConsumer;
  * A state machine that keeps its state in a {@link RocksDbState}. Subclasses apply commands and answer queries.
  * Close it after the node.
  */
-public abstract class RocksDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable {
+public abstract class RocksDbStateMachine implements DurableStateMachine, StateRows, Verifiable, AutoCloseable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -23,6 +25,11 @@ public abstract class RocksDbStateMachine implements DurableStateMachine, StateR
     /** The column families. */
     protected final RocksDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override
