@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogId;
@@ -14,6 +15,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.server.Backups;
+import io.raftkit.server.RaftServer;
 import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStore;
@@ -85,6 +87,21 @@ class OfflineCommandsTest {
         Tool refused = Tool.run("recover", "--data", data, "--yes");
         assertThat(refused.output()).contains("begins after entry 900@3", "--state");
         assertThat(refused.exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void logThatWasMovedAwayIsNeitherSoundNorRecovered() throws IOException {
+        Path data = directory.resolve("data");
+        Backups.restore(snapshot("host:1"), data, new Endpoint(ID, "host:2"), (done, total) -> {});
+        RaftServer.storesIn(data).moveTo(RaftServer.storesIn(directory.resolve("other")), GroupId.DEFAULT, ID);
+
+        for (Tool refused : List.of(
+                Tool.run("storage", "verify", "--data", data),
+                Tool.run("recover", "--data", data),
+                Tool.run("recover", "--data", data, "--until", "900"))) {
+            assertThat(refused.output()).contains("was moved to another store");
+            assertThat(refused.exitCode()).isEqualTo(1);
+        }
     }
 
     @Test

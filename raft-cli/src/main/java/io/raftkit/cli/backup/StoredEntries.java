@@ -2,6 +2,7 @@ package io.raftkit.cli.backup;
 
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogEntry;
+import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.StoredBatch;
@@ -31,7 +32,7 @@ final class StoredEntries {
     StoredEntries(Path log, GroupId group) throws IOException {
         this.log = log;
         this.group = group;
-        this.report = sound(LogInspection.forEachBatch(log, group, this::note));
+        this.report = ServerDirectory.requireInUse(sound(LogInspection.forEachBatch(log, group, this::note)));
     }
 
     private static LogReport sound(LogReport report) throws IOException {

@@ -1,6 +1,7 @@
 package io.raftkit.cli.inspect;
 
 import io.raftkit.cli.terminal.Output;
+import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.storage.mapdb.LogReport;
 import java.io.IOException;
 import java.util.List;
@@ -34,7 +35,7 @@ final class VerifyCommand implements Callable<Integer> {
                     false,
                     options.verifyBeside(host.groups().values()));
         }
-        LogReport report = options.forEachBatch(batch -> {});
+        LogReport report = ServerDirectory.requireInUse(options.forEachBatch(batch -> {}));
         return options.print(report, options.verifyBeside(List.of(report)), out);
     }
 }

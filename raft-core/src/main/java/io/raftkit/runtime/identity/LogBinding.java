@@ -116,7 +116,9 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
                 .orElse("in " + directory.resolve("log"));
         return new StorageException(directory + " belongs to the log " + own + ", but " + found
                 + ". Nothing was changed: start with that log, or move it to the new store with Stores.moveTo."
-                + " To go on without it, delete " + (recorded().isPresent() ? file() : directory.resolve("log")));
+                + (identityOfDefaultLog().isEmpty()
+                        ? " If it is lost, delete " + file()
+                        : " If it is lost, empty the directory, and re-add the node as a learner"));
     }
 
     /** The text of a small file, if that exists. */

@@ -57,7 +57,10 @@ public sealed interface LogMark {
 
     /** The mark of a log as its store has recovered it; null if it has none. */
     static @Nullable LogMark of(RecoveredLog stored) {
-        HardState state = stored.hardState();
+        return of(stored.hardState());
+    }
+
+    private static @Nullable LogMark of(HardState state) {
         Matcher mark = FORMAT.matcher(Objects.toString(state.votedFor(), ""));
         if (!mark.matches()) {
             return null;
@@ -76,12 +79,8 @@ public sealed interface LogMark {
         };
     }
 
-    /**
-     * The log with the incarnation and the vote of its node.
-     *
-     * @throws StorageException if a move has barred it
-     */
-    static RecoveredLog usable(RecoveredLog stored, NodeId self) {
+    /** Throws {@link StorageException} if a move has barred the log with this term and vote. */
+    static void requireInUse(HardState stored, NodeId self) {
         LogMark mark = of(stored);
         if (mark instanceof Moved) {
             throw new StorageException(self + ": this log was moved to another store, and is out of date: use that"
@@ -91,7 +90,12 @@ public sealed interface LogMark {
             throw new StorageException(self + ": this log is the target of a move that was interrupted: repeat"
                     + " Stores.moveTo with the same stores");
         }
-        if (mark instanceof Inherited own) {
+    }
+
+    /** The log with the incarnation and the vote of its node, after {@link #requireInUse}. */
+    static RecoveredLog usable(RecoveredLog stored, NodeId self) {
+        requireInUse(stored.hardState(), self);
+        if (of(stored) instanceof Inherited own) {
             return new RecoveredLog(
                     own.incarnation(),
                     null,

@@ -4,10 +4,12 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.runtime.identity.LogBinding;
+import io.raftkit.runtime.identity.LogMark;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.storage.mapdb.LogInspection;
+import io.raftkit.storage.mapdb.LogReport;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -415,6 +417,14 @@ public final class ServerDirectory implements AutoCloseable {
                     + " a group up from a running host, and restore it there");
         }
         return new ServerDirectory(path, lock(path));
+    }
+
+    /** Returns the report, unless it is of the outdated or unfinished copy that a move has left. */
+    public static LogReport requireInUse(LogReport log) {
+        if (log.isSound()) { // otherwise a later vote may be unreadable
+            LogMark.requireInUse(log.shape().hardState(), log.owner().node());
+        }
+        return log;
     }
 
     /** Whether one of these classes is the state machine of the directory. False without a readable owner file. */
