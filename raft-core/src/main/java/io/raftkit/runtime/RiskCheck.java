@@ -1,10 +1,13 @@
 package io.raftkit.runtime;
 
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.checksum.ReplicaComparison;
+import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
-import io.raftkit.runtime.node.Risks;
+import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -14,41 +17,64 @@ import java.util.List;
 @NodeScope
 final class RiskCheck {
 
-    private final Risks reported;
     private final DamageWatch damage;
     private final NodePorts ports;
     private final ReplicaComparison comparison;
+    private final NodeSettings settings;
+    private final EarlyParts early;
+    private final MemberRisks members;
+    private final Gauges gauges;
 
     private final OtherClusters otherClusters;
 
     @Inject
     RiskCheck(
-            Risks reported,
+            NodeSettings settings,
+            EarlyParts early,
+            MemberRisks members,
+            Gauges gauges,
             DamageWatch damage,
             NodePorts ports,
             ReplicaComparison comparison,
             OtherClusters otherClusters) {
         this.otherClusters = otherClusters;
-        this.reported = reported;
+        this.settings = settings;
+        this.early = early;
+        this.members = members;
+        this.gauges = gauges;
         this.damage = damage;
         this.ports = ports;
         this.comparison = comparison;
     }
 
     /** From any thread. */
-    List<Risk> present() {
-        List<Risk> risks = new ArrayList<>(reported.present());
+    List<Risk> present(NodeStatus status) {
+        List<Risk> risks = new ArrayList<>(early.risks().present());
         otherClusters.risk().ifPresent(risks::add);
-        List.of(
-                        ports.log(),
-                        ports.snapshots(),
-                        ports.transport(),
-                        ports.application().machine())
+        List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         risks.addAll(damage.risks());
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }
+        if (comparison.hasFailed()) {
+            String what = " no longer compares its results with other members: mend the cause in its log, and restart";
+            risks.add(new Risk(Risk.Kind.OTHER, settings + what));
+        }
+        if (status.isLeader() && early.lifecycle().isRunning()) {
+            risks.addAll(members.of(status.configuration(), gauges.followers()));
+        }
+        if (settings.levels().features() < Levels.NEWEST) {
+            risks.add(ownHold(status.configuration().levels().features()));
+        }
         return risks.stream().distinct().toList();
+    }
+
+    private Risk ownHold(int inUse) {
+        int own = settings.levels().features();
+        String setting = settings + " has newestFeatures(" + own + ")";
+        return inUse > own
+                ? new Risk(Risk.Kind.SETUP, setting + " without effect: the cluster uses feature level " + inUse)
+                : new Risk(Risk.Kind.VERSION_HELD, setting + ": remove that setting once you need no downgrade");
     }
 }

@@ -21,6 +21,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Snapshot;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
 import io.raftkit.transport.netty.HostPort;
@@ -108,6 +109,16 @@ public final class HostTarget implements PortTarget {
     }
 
     @Override
+    public void addRiskSource(RiskSource source) {
+        host.addRiskSource(source);
+    }
+
+    @Override
+    public void removeRiskSource(RiskSource source) {
+        host.removeRiskSource(source);
+    }
+
+    @Override
     public boolean refresh() {
         Map<NodeId, Endpoint> known = new TreeMap<>();
         configured.forEach(port -> known.put(port.id(), port));
@@ -153,7 +164,9 @@ public final class HostTarget implements PortTarget {
     CompletableFuture<Bytes> serve(Frame request, String token) {
         Operation operation = Requests.operation(request).orElseThrow();
         return switch (operation) {
-            case LIST_GROUPS -> completedFuture(HostReports.encode(HostReports.of(host, request.text())));
+            case LIST_GROUPS ->
+                completedFuture(HostReports.encode(
+                        HostReports.of(host, request.text()), request.text().isEmpty() ? host.risks() : List.of()));
             case DRAIN -> operations.drain(endpoints(request)).thenApply(done -> Bytes.EMPTY);
             default -> change(operation, request, token).thenApply(done -> Bytes.EMPTY);
         };

@@ -3,11 +3,14 @@ package io.raftkit.host.wire;
 import io.raftkit.consensus.HostMessage;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.TransportException;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import java.time.Duration;
 import java.util.Iterator;
@@ -30,8 +33,9 @@ import org.slf4j.LoggerFactory;
  * <p>The connections belong to no cluster: they name the deployment as their group, and the host's incarnation. Each
  * view checks the cluster of its own messages.
  */
-public final class SharedTransport implements AutoCloseable {
+public final class SharedTransport implements AutoCloseable, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTransport.class);
+    private static final int MAX_CALLERS = 1024;
 
     private final Transport transport;
     private final EventLoop raft;
@@ -46,6 +50,9 @@ public final class SharedTransport implements AutoCloseable {
     private volatile Transport.@Nullable Local local;
     private volatile @Nullable Throwable failure;
     private volatile long startedAt;
+
+    /** The servers that are connected to this one, if the transport reports that. */
+    private final Set<NodeId> callers = ConcurrentHashMap.newKeySet();
 
     /** Receives what concerns the host as a whole. Called on any thread; must not block. */
     public interface Listener {
@@ -129,6 +136,11 @@ public final class SharedTransport implements AutoCloseable {
         return addresses.members();
     }
 
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(transport);
+    }
+
     /** Closes the transport, and with it its loop. Close the groups first. */
     @Override
     public void close() {
@@ -173,6 +185,7 @@ public final class SharedTransport implements AutoCloseable {
             views.remove(view.group(), view);
             throw new TransportException("the transport of " + self + " has failed: " + cause.getMessage(), cause);
         }
+        callers.forEach(view::called);
     }
 
     void detach(GroupTransport view) {
@@ -219,7 +232,15 @@ public final class SharedTransport implements AutoCloseable {
         }
 
         @Override
+        public void met(NodeId peer, ClusterId cluster) {
+            if (callers.size() < MAX_CALLERS && callers.add(peer)) {
+                views.values().forEach(view -> view.called(peer));
+            }
+        }
+
+        @Override
         public void disconnected(NodeId peer) {
+            callers.remove(peer);
             hosts.forget(peer);
             report(listener -> listener.disconnected(peer));
             views.values().forEach(view -> view.disconnected(peer));

@@ -4,13 +4,16 @@ import io.raftkit.damage.StateDamage;
 import io.raftkit.machines.Names;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The type of a wrapper, such as {@code StateMachines} or that of a {@code Protocol}, decides where the state is. It
  * counts as used if any state machine inside it is.
  */
-public final class ApplicationState {
+public final class ApplicationState implements RiskSource {
     private final StateMachine machine;
 
     /** Commits the state; null if that is on the heap. */
@@ -164,5 +167,13 @@ public final class ApplicationState {
     /** Ends a {@link #claim} that succeeded. */
     public void release() {
         layers.forEach(UsedStateMachines::release);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return Stream.of(layers, named, List.of(names))
+                .flatMap(List::stream)
+                .flatMap(layer -> RiskSource.of(layer).stream())
+                .toList();
     }
 }
