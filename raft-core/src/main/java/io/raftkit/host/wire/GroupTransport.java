@@ -9,8 +9,10 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One group's view of a {@link SharedTransport}. An exception of the group's node fails only that node. */
-final class GroupTransport implements Transport {
+final class GroupTransport implements Transport, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransport.class);
 
     private final GroupId group;
@@ -145,6 +147,11 @@ final class GroupTransport implements Transport {
         return transport.certificateExpiry();
     }
 
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(transport);
+    }
+
     /** Tells the other replicas, which then need not wait for an election timeout. The connections stay. */
     @Override
     public void close() {
@@ -240,6 +247,13 @@ final class GroupTransport implements Transport {
     private synchronized void forgetUnlessNamed(NodeId peer) {
         if (!isNamed(peer)) {
             peers = peers.stream().filter(other -> !other.equals(peer)).toList();
+        }
+    }
+
+    /** A host is connected. Only a replica without a cluster needs to know that. */
+    void called(NodeId host) {
+        if (cluster.equals(ClusterId.NONE)) {
+            deliver(node -> node.met(host, ClusterId.NONE));
         }
     }
 

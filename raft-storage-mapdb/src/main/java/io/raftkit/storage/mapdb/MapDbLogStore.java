@@ -5,9 +5,11 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import io.raftkit.storage.mapdb.files.Ownership;
@@ -36,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * RaftNode node = RaftNode.builder().log(MapDbLogStore.open(Path.of("/var/lib/app/n1"))) ...
  * }</pre>
  */
-public final class MapDbLogStore implements LogStore, Verifiable {
+public final class MapDbLogStore implements LogStore, RiskSource, Verifiable {
     private static final Logger LOG = LoggerFactory.getLogger(MapDbLogStore.class);
 
     private final StoreDirectory directory;
@@ -151,6 +153,11 @@ public final class MapDbLogStore implements LogStore, Verifiable {
             throw new IllegalStateException("the log in " + directory + " must be recovered first");
         }
         return store;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(running);
     }
 
     /**
