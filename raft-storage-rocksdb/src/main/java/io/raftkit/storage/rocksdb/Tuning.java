@@ -7,6 +7,7 @@ import java.util.Properties;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ChecksumType;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
@@ -18,6 +19,12 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 
 /** RocksDB's options for a state, and the cache that all its column families share. Close it after its databases. */
 final class Tuning implements AutoCloseable {
+    /**
+     * Members exchange table files in snapshots, so a newer RocksDB must not write its newer default. Another format or
+     * checksum needs a feature level.
+     */
+    private static final int TABLE_FORMAT = 7;
+
     private static final int MAX_OPEN_FILES = 1024;
     private static final int MAX_BACKGROUND_JOBS = 8;
 
@@ -68,6 +75,8 @@ final class Tuning implements AutoCloseable {
     private void boundMemory(Options options, RocksDbOptions chosen) {
         options.setMaxOpenFiles(MAX_OPEN_FILES)
                 .setTableFormatConfig(new BlockBasedTableConfig()
+                        .setFormatVersion(TABLE_FORMAT)
+                        .setChecksumType(ChecksumType.kXXH3)
                         .setBlockCache(own(new LRUCache(chosen.cacheBytes(), -1, false, 0.5)))
                         .setFilterPolicy(own(new BloomFilter(10)))
                         .setCacheIndexAndFilterBlocks(true)

@@ -9,6 +9,8 @@ import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -67,6 +69,19 @@ class RocksDbStateTest {
         for (int i = 0; i < entries; i++) {
             family.put(Bytes.utf8("key " + i), Bytes.wrap(new byte[1000]));
         }
+    }
+
+    /** A table's footer begins with the type of its checksums, and ends with its format and a magic number. */
+    @Test
+    void tablesHaveTheFormatThatAllReleasesRead() throws IOException {
+        try (RocksDbState state = RocksDbState.open(directory)) {
+            commit(state, "1").finish();
+        }
+        ByteBuffer table =
+                ByteBuffer.wrap(Files.readAllBytes(files(".sst").get(0))).order(ByteOrder.LITTLE_ENDIAN);
+
+        assertThat(table.getInt(table.limit() - 12)).isEqualTo(7);
+        assertThat(table.get(table.limit() - 53)).as("XXH3").isEqualTo((byte) 4);
     }
 
     @Test
