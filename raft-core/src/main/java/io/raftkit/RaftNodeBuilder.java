@@ -283,7 +283,7 @@ public final class RaftNodeBuilder {
     /** A snapshot is of no use if it neither lets the node compact its log nor shortens the next start. */
     private SnapshotSchedule defaultSchedule(ApplicationState application, LogStore logStore) {
         boolean isUseless = application.isOnDisk() || (snapshots == null && logStore.isDurable());
-        return isUseless ? SnapshotSchedule.of(since -> false) : SnapshotSchedule.of(config, logStore.isDurable());
+        return isUseless ? SnapshotSchedule.ON_REQUEST : SnapshotSchedule.of(config, logStore.isDurable());
     }
 
     /** The required or replaceable parts that are set, such as {@code log}: for code that completes this builder. */

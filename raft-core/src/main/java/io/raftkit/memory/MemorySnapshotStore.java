@@ -130,6 +130,11 @@ public final class MemorySnapshotStore implements SnapshotStore {
     }
 
     @Override
+    public synchronized void deleteBefore(long index) {
+        committed.removeIf(held -> held.snapshot().index() < index);
+    }
+
+    @Override
     public synchronized Partial receive(Snapshot announced) {
         Received goingOn = received;
         if (goingOn == null || !goingOn.announced().equals(announced)) {

@@ -71,7 +71,8 @@ public interface DurableStateMachine extends StateMachine {
 
     /**
      * The approximate size of the state on disk, in bytes. The node keeps as much of the log for followers that lag,
-     * since sending the state would take longer; but at least {@code RaftConfig.trailingBytes}.
+     * since sending the state would take longer; but at least {@code RaftConfig.trailingBytes}, and more than that
+     * only while the disk has room for another copy of the state.
      */
     default long sizeBytes() {
         return 0;
@@ -106,9 +107,18 @@ public interface DurableStateMachine extends StateMachine {
          * Makes the commit durable. Called once, on another thread, while further commands are applied.
          *
          * @throws IOException if this commit is not durable, but a later one may be: for example, because the disk is
-         *     full. The node keeps its log, and tries again. It applies further commands until {@link #isCommitDue}.
+         *     full. The node keeps the log after its last commit, and tries again. It applies further commands until
+         *     {@link #isCommitDue}.
          *     After any other exception, the node stops.
          */
         void finish() throws IOException;
+
+        /**
+         * Whether the store has left work to the next commit, such as freeing the space of removed values. The node then
+         * commits again as soon as this one has succeeded, even if it has applied nothing. False by default.
+         */
+        default boolean leavesWork() {
+            return false;
+        }
     }
 }

@@ -110,6 +110,14 @@ public interface SnapshotStore extends AutoCloseable {
         return new NonResumablePartial(announced, begin(announced.metadata()));
     }
 
+    /**
+     * Deletes the intact snapshots whose last entry is before {@code index}, even the latest. A node with a state on disk
+     * calls this once its log no longer continues them. Open streams fare as when a newer snapshot replaces theirs.
+     *
+     * <p>By default, does nothing: the snapshots stay until newer ones replace them.
+     */
+    default void deleteBefore(long index) throws IOException {}
+
     /** The partly received snapshot that {@link #receive} can resume, if any. */
     default Optional<Snapshot> incomplete() throws IOException {
         return Optional.empty();

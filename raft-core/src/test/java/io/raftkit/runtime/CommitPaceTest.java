@@ -33,6 +33,7 @@ class CommitPaceTest {
         private int count;
         private int begun;
         private int durable;
+        private int stepsLeft;
 
         @Override
         public Duration commitInterval() {
@@ -53,11 +54,20 @@ class CommitPaceTest {
         public Commit commit(Bytes position) {
             int committed = count;
             begun = count;
-            return () -> {
-                if (isDiskFull) {
-                    throw new IOException("the disk is full");
+            return new Commit() {
+                @Override
+                public void finish() throws IOException {
+                    if (isDiskFull) {
+                        throw new IOException("the disk is full");
+                    }
+                    durable = committed;
+                    stepsLeft--;
                 }
-                durable = committed;
+
+                @Override
+                public boolean leavesWork() {
+                    return stepsLeft > 0;
+                }
             };
         }
 
@@ -132,6 +142,18 @@ class CommitPaceTest {
         counter.isDiskFull = false;
         passAndFinish(SECOND.multipliedBy(6));
         assertThat(counter.durable).isOne();
+    }
+
+    @Test
+    void anIdleNodeCommitsUntilNoWorkIsLeft() {
+        start();
+        counter.stepsLeft = 3;
+        cluster.pass(counter.interval);
+        for (int i = 0; i < 5; i++) {
+            passAndFinish(Duration.ZERO);
+        }
+
+        assertThat(counter.stepsLeft).isZero();
     }
 
     @Test

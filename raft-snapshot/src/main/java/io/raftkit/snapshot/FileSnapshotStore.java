@@ -249,6 +249,17 @@ public final class FileSnapshotStore implements SnapshotStore {
     }
 
     @Override
+    public synchronized void deleteBefore(long index) throws IOException {
+        for (Snapshot each : list()) {
+            if (each.index() < index) {
+                delete(files.of(each.lastIncluded()));
+                isSynced = false;
+                prepare(); // deletes its linked files, once a crash cannot bring it back
+            }
+        }
+    }
+
+    @Override
     public InputStream open(Snapshot snapshot) throws IOException {
         return open(snapshot, 0);
     }

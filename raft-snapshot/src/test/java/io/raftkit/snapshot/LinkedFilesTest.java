@@ -56,6 +56,18 @@ class LinkedFilesTest {
     }
 
     @Test
+    void theLatestSnapshotIsDeletedWithItsLinksOnceItIsNotReadAnyMore() throws IOException {
+        store.deleteBefore(7);
+        try (InputStream backup = store.open(snapshot)) {
+            store.deleteBefore(8);
+
+            assertThat(store.latest()).isEmpty();
+            assertThat(backup.readAllBytes()).isEqualTo(bytes);
+        }
+        assertThat(Snapshots.names(directory)).isEmpty();
+    }
+
+    @Test
     void realFilesAreLinkedTooAndArchivedAsOneFile(@TempDir Path real) throws IOException {
         Path snapshots = real.resolve("snapshots");
         try (FileSnapshotStore onDisk = FileSnapshotStore.open(snapshots)) {

@@ -45,6 +45,8 @@ public final class ReplicatedState {
         this(application, events, new RunChecksums(false), null);
     }
 
+    private Bytes resumedLogSizes = Bytes.EMPTY;
+
     @Inject
     ReplicatedState(
             ApplicationState application, EventFeed events, RunChecksums checksums, @Nullable StateOwner owner) {
@@ -147,7 +149,19 @@ public final class ReplicatedState {
 
     /** The position that a durable state machine must commit together with the state. */
     public Bytes position(SnapshotMetadata metadata) {
-        return new StatePosition(metadata, sessions, owner).encode();
+        return position(metadata, Bytes.EMPTY);
+    }
+
+    /** A position with the sizes of the log up to it. */
+    public Bytes position(SnapshotMetadata metadata, Bytes logSizes) {
+        return new StatePosition(metadata, sessions, owner, logSizes).encode();
+    }
+
+    /** The sizes in the position that {@link #resume} has found; empty from the second call on. */
+    public Bytes takeLogSizes() {
+        Bytes sizes = resumedLogSizes;
+        resumedLogSizes = Bytes.EMPTY;
+        return sizes;
     }
 
     /** Continues with the state on disk, if that is the one after {@code last}. */
@@ -157,6 +171,7 @@ public final class ReplicatedState {
             return false;
         }
         sessions = stored.sessions();
+        resumedLogSizes = stored.logSizes();
         return true;
     }
 

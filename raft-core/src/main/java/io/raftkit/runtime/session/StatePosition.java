@@ -28,10 +28,14 @@ public final class StatePosition {
     private final SessionTable sessions;
     private final @Nullable StateOwner owner;
 
-    StatePosition(SnapshotMetadata metadata, SessionTable sessions, @Nullable StateOwner owner) {
+    /** The sizes of the entries up to here. They follow the owner, where earlier releases read no further. */
+    private final Bytes logSizes;
+
+    StatePosition(SnapshotMetadata metadata, SessionTable sessions, @Nullable StateOwner owner, Bytes logSizes) {
         this.metadata = metadata;
         this.sessions = sessions;
         this.owner = owner;
+        this.logSizes = logSizes;
     }
 
     /**
@@ -53,6 +57,10 @@ public final class StatePosition {
 
     SnapshotMetadata metadata() {
         return metadata;
+    }
+
+    Bytes logSizes() {
+        return logSizes;
     }
 
     SessionTable sessions() {
@@ -85,6 +93,8 @@ public final class StatePosition {
             }
             if (owner != null) {
                 owner.writeTo(target);
+                target.writeInt(logSizes.length());
+                logSizes.writeTo(target);
             }
         } catch (IOException e) {
             throw new IllegalStateException("writing to memory failed", e);
@@ -105,7 +115,9 @@ public final class StatePosition {
         SnapshotMetadata metadata = new SnapshotMetadata(last, configurationIndex, configuration, timestamp);
         SessionTable sessions =
                 hasSessions(metadata) ? SessionTable.decode(source, configuration.levels()) : new SessionTable();
-        return new StatePosition(metadata, sessions, source.available() > 0 ? StateOwner.readFrom(source) : null);
+        StateOwner owner = source.available() > 0 ? StateOwner.readFrom(source) : null;
+        Bytes logSizes = source.available() > 0 ? Bytes.wrap(source.readNBytes(source.readInt())) : Bytes.EMPTY;
+        return new StatePosition(metadata, sessions, owner, logSizes);
     }
 
     private static boolean hasSessions(SnapshotMetadata metadata) {

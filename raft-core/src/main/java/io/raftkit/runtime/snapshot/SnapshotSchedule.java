@@ -10,6 +10,9 @@ import java.util.function.Supplier;
  * their snapshots at the same time, which would slow down the whole cluster. Used on the apply loop.
  */
 public interface SnapshotSchedule {
+    /** Snapshots are taken only for a backup, a follower, or another request. */
+    SnapshotSchedule ON_REQUEST = (backlog, place) -> false;
+
     /** Follows a policy. */
     static SnapshotSchedule of(SnapshotPolicy policy) {
         return new PolicySchedule(policy);

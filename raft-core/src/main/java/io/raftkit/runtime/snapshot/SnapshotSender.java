@@ -24,12 +24,12 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,7 @@ public final class SnapshotSender {
      * Followers that are up, but have not answered the last offer: they may refuse snapshots, or be unable to store
      * them. They get the same offer until they answer, or a state on disk would be written again and again for nothing.
      */
-    private final Set<NodeId> unanswered = new HashSet<>();
+    private final Set<NodeId> unanswered = ConcurrentHashMap.newKeySet();
 
     /** By requester; the one served last is at the end. */
     private final Map<NodeId, Transfer> transfers = new LinkedHashMap<>();
@@ -220,6 +220,11 @@ public final class SnapshotSender {
     /** See {@link TransferLogRetention#keepAfter}. From any thread. */
     long keepLogAfter(long keptAnywayAfter) {
         return neededLog.keepAfter(keptAnywayAfter, bulk.nanoTime());
+    }
+
+    /** Whether another node fetches a snapshot of this one, or may still come for it. From any thread. */
+    boolean isSnapshotWanted() {
+        return hasActiveTransfers() || !neededLog.isEmpty() || !unanswered.isEmpty();
     }
 
     /** Forgets all offers because this node no longer leads the term. */

@@ -59,6 +59,7 @@ public final class StateCommitter {
     private final Inbox inbox;
     private final Lifecycle lifecycle;
     private final DiskPolicy diskPolicy;
+    private final StateSpace space;
     private final TrailingLog trailing;
     private final long intervalNanos;
 
@@ -110,7 +111,8 @@ public final class StateCommitter {
             NodeSettings settings,
             Inbox inbox,
             Lifecycle lifecycle,
-            DiskPolicy diskPolicy) {
+            DiskPolicy diskPolicy,
+            StateSpace space) {
         this.machine = application.durable().orElse(null);
         this.state = state;
         this.sender = sender;
@@ -119,6 +121,7 @@ public final class StateCommitter {
         this.inbox = inbox;
         this.lifecycle = lifecycle;
         this.diskPolicy = diskPolicy;
+        this.space = space;
         this.trailing = new TrailingLog(settings.config().trailingBytes());
         this.snapshotWrittenAt = loops.apply().nanoTime() - snapshotNanos();
         this.intervalNanos = machine == null ? 0 : intervalNanos(machine);
@@ -235,18 +238,25 @@ public final class StateCommitter {
         lastApplied = snapshot.index();
         committed = snapshot;
         trailing.continueAfter(snapshot.index());
+        trailing.recall(state.takeLogSizes());
         commitIfPossible();
     }
 
     /** Frees as much of the log as possible, because its store asks for that. */
     public void compactLog() {
+        freeBehindLastCommit();
+        if (committed == null || committed.index() < lastApplied) {
+            isDiskShort = true;
+            commit();
+        }
+    }
+
+    private void freeBehindLastCommit() {
         Snapshot last = committed;
         if (last != null) {
             inbox.offer(new Input.SnapshotTaken(last, last.index()));
-        }
-        if (last == null || last.index() < lastApplied) {
-            isDiskShort = true;
-            commit();
+            trailing.droppedUpTo(last.index());
+            space.deleteSnapshotsBefore(isSnapshotNeeded() ? 0 : last.index());
         }
     }
 
@@ -297,16 +307,23 @@ public final class StateCommitter {
 
     private void begin(DurableStateMachine durable) {
         SnapshotMetadata of = metadata.get();
-        DurableStateMachine.Commit commit = durable.commit(state.position(of));
+        DurableStateMachine.Commit commit = durable.commit(state.position(of, trailing.encode()));
         isCommitting = true;
         diskPolicy.stateCommitBegins();
         List<Runnable> tasks = List.copyOf(afterCommit);
         afterCommit.clear();
         tasks.forEach(Runnable::run);
-        trailing.limitTo(Math.max(settings.config().trailingBytes(), durable.sizeBytes()));
+        trailing.limitTo(space.trailingBytes(durable.sizeBytes(), trailing.keptBytes()));
+        long givenUp = isSnapshotNeeded() ? 0 : trailing.beginsAfter();
         loops.commit().execute(lifecycle.guard(() -> {
             boolean isDone = finish(commit, of);
-            loops.apply().execute(lifecycle.guard(() -> ended(isDone ? new Snapshot(of, 0, 0) : null)));
+            if (isDone) {
+                space.deleteSnapshotsBefore(givenUp);
+            }
+            loops.apply().execute(lifecycle.guard(() -> {
+                isDue |= isDone && commit.leavesWork();
+                ended(isDone ? new Snapshot(of, 0, 0) : null);
+            }));
         }));
     }
 
@@ -334,13 +351,18 @@ public final class StateCommitter {
             committed = durable;
             isWaitingForSpace = false;
             resumeApplying.run();
-            inbox.offer(new Input.SnapshotTaken(durable, isDiskShort ? durable.index() : keepAfter()));
+            if (isDiskShort) {
+                freeBehindLastCommit();
+            } else {
+                inbox.offer(new Input.SnapshotTaken(durable, keepAfter()));
+            }
             isDiskShort = false;
         } else {
             isWaitingForSpace = hasWaited || (machine != null && machine.isCommitDue());
             if (isWaitingForSpace) {
                 diskPolicy.applyingWaitsForSpace();
             }
+            freeBehindLastCommit(); // the log may have the space that the commit needs
             retryLater();
         }
         List<Runnable> tasks = List.copyOf(whenIdle);

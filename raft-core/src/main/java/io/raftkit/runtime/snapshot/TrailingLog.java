@@ -1,6 +1,9 @@
 package io.raftkit.runtime.snapshot;
 
+import io.raftkit.model.Bytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 
 /**
@@ -9,6 +12,9 @@ import java.util.Deque;
  */
 final class TrailingLog {
     private static final int MARKS = 64;
+
+    /** Fewer marks outlast a restart, so that a position stays small. */
+    private static final int STORED_MARKS = 16;
 
     /** The minimum number of entries for a representative average size. */
     private static final int ENTRIES_FOR_AVERAGE = 10_000;
@@ -22,6 +28,9 @@ final class TrailingLog {
     private long firstIndex;
     private long lastIndex;
 
+    /** Whether the log before the first mark was given up, although a limit that has grown since would allow it. */
+    private boolean isCut;
+
     TrailingLog(long limit) {
         this.limit = limit;
     }
@@ -29,6 +38,8 @@ final class TrailingLog {
     /** Changes the limit. If it grows, the log has to grow first until more is kept. */
     void limitTo(long bytes) {
         limit = bytes;
+        isCut |= this.bytes > limit;
+        dropBeyondLimit();
     }
 
     /** Counts {@code moreBytes} of entries, the last of which is {@code index}. */
@@ -38,14 +49,70 @@ final class TrailingLog {
         if (marks.isEmpty() || bytes - marks.getLast().bytes() >= limit / MARKS) {
             marks.add(new Mark(index, bytes));
         }
+        dropBeyondLimit();
+    }
+
+    private void dropBeyondLimit() {
         while (!marks.isEmpty() && bytes - marks.getFirst().bytes() > limit) {
             marks.remove();
         }
     }
 
+    /** The log up to this index is gone. */
+    void droppedUpTo(long index) {
+        isCut = true;
+        long before = marks.isEmpty() ? bytes : marks.getFirst().bytes();
+        while (!marks.isEmpty() && marks.getFirst().index() <= index) {
+            before = marks.remove().bytes();
+        }
+        marks.addFirst(new Mark(index, before));
+    }
+
+    private boolean isWhole() {
+        return !isCut && bytes <= limit;
+    }
+
+    /** The size of the counted entries that are kept. */
+    long keptBytes() {
+        if (isWhole()) {
+            return bytes;
+        }
+        return marks.isEmpty() ? 0 : bytes - marks.getFirst().bytes();
+    }
+
+    /** The counts, to be stored with a commit: a log store cannot tell them without reading all entries. */
+    Bytes encode() {
+        ByteBuffer target = ByteBuffer.allocate(1 + (3 + 2 * marks.size()) * Long.BYTES);
+        target.put((byte) (isCut ? 1 : 0)).putLong(limit).putLong(firstIndex).putLong(bytes);
+        long step = keptBytes() / STORED_MARKS;
+        long next = 0;
+        for (Mark mark : marks) {
+            if (mark.bytes() >= next) {
+                target.putLong(mark.index()).putLong(mark.bytes());
+                next = mark.bytes() + step + 1;
+            }
+        }
+        return Bytes.wrap(Arrays.copyOf(target.array(), target.position()));
+    }
+
+    /** Takes over the counts of an earlier run, directly after {@link #continueAfter}. They may be empty. */
+    void recall(Bytes encoded) {
+        if (encoded.isEmpty()) {
+            return;
+        }
+        ByteBuffer source = ByteBuffer.wrap(encoded.toByteArray());
+        isCut = source.get() != 0;
+        limit = Math.max(limit, source.getLong());
+        firstIndex = source.getLong();
+        bytes = source.getLong();
+        while (source.hasRemaining()) {
+            marks.add(new Mark(source.getLong(), source.getLong()));
+        }
+    }
+
     /** The entries after this index are within the limit; 0 if all are. */
     long beginsAfter() {
-        if (bytes <= limit) {
+        if (isWhole()) {
             return Math.max(0, firstIndex - uncountedEntries());
         }
         return marks.isEmpty() ? lastIndex : marks.getFirst().index();
@@ -71,5 +138,6 @@ final class TrailingLog {
     void clear() {
         marks.clear();
         bytes = 0;
+        isCut = false;
     }
 }

@@ -23,6 +23,10 @@ final class TransferLogRetention {
         receivers.put(follower, new Receiver(index, false, now));
     }
 
+    boolean isEmpty() {
+        return receivers.isEmpty();
+    }
+
     boolean isKeptFor(NodeId follower) {
         return receivers.containsKey(follower);
     }

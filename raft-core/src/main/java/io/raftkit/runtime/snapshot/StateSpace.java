@@ -1,0 +1,60 @@
+package io.raftkit.runtime.snapshot;
+
+import io.raftkit.runtime.node.DiskPolicy;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.SnapshotStore;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Shares the disk among a state on disk, its log and its snapshots. The state comes first: the log before its last commit
+ * only spares followers a snapshot, and a snapshot serves only while the log continues it. Thread-safe.
+ */
+final class StateSpace {
+    private static final Logger LOG = LoggerFactory.getLogger(StateSpace.class);
+
+    private final DiskPolicy disk;
+    private final SnapshotStore snapshots;
+    private final SnapshotSender sender;
+    private final NodeSettings settings;
+
+    /** The user has set a policy, and so wants snapshots for their own sake. */
+    private final boolean keepsSnapshots;
+
+    @Inject
+    StateSpace(
+            DiskPolicy disk,
+            SnapshotStore snapshots,
+            SnapshotSender sender,
+            SnapshotSchedule schedule,
+            NodeSettings settings) {
+        this.disk = disk;
+        this.snapshots = snapshots;
+        this.sender = sender;
+        this.settings = settings;
+        this.keepsSnapshots = !schedule.equals(SnapshotSchedule.ON_REQUEST);
+    }
+
+    /**
+     * The log to keep for followers: as much as the state is large, if that leaves room for a snapshot of the state.
+     *
+     * @param keptBytes the log that is kept now
+     */
+    long trailingBytes(long stateBytes, long keptBytes) {
+        long usable = Math.min(disk.usableBytes().orElse(Long.MAX_VALUE), Long.MAX_VALUE - keptBytes);
+        return Math.max(settings.config().trailingBytes(), Math.min(stateBytes, usable + keptBytes - stateBytes));
+    }
+
+    /** The state is durable up to this index at least, and the log up to it is given up. May block. */
+    void deleteSnapshotsBefore(long index) {
+        if (index > 0 && !keepsSnapshots && !sender.isSnapshotWanted()) {
+            try {
+                snapshots.deleteBefore(index);
+            } catch (IOException | RuntimeException e) {
+                LOG.info("{} could not delete old snapshots, and will try again: {}", settings, e.toString());
+            }
+        }
+    }
+}
