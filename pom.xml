@@ -222,6 +222,11 @@
         <version>${guava.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava-testlib</artifactId>
+        <version>${guava.version}</version>
+      </dependency>
+      <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
@@ -343,6 +348,7 @@
                   <Multi-Release>true</Multi-Release>
                   <!-- For Netty and zstd, whose native code JDK 24 and later warn about. -->
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                  <Enable-Final-Field-Mutation>ALL-UNNAMED</Enable-Final-Field-Mutation>
                   <!-- Too large to be included. A missing file is ignored. -->
                   <Class-Path>rocksdbjni.jar</Class-Path>
                 </manifestEntries>

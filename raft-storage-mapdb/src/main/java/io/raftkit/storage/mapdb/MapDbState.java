@@ -43,7 +43,8 @@ import org.mapdb.serializer.GroupSerializer;
  *
  * <p>From feature level 2 on, the files take at most three times the live data, counted with 40 bytes for each entry,
  * plus a journal of about the size of the cache. Each commit gives free space back, except while a snapshot is being
- * written. Snapshots hold no removed values, but may hold removed keys as bounds of nodes.
+ * written; a large removal takes several commits. Snapshots hold no removed values, but may hold removed keys as bounds
+ * of nodes.
  */
 public final class MapDbState implements AutoCloseable {
     private static final long CACHE_BYTES = 64 << 20;
@@ -52,6 +53,9 @@ public final class MapDbState implements AutoCloseable {
 
     /** The least part of a migration that is done with each commit. */
     private static final long LEAST_MIGRATED_BYTES = 1 << 20;
+
+    /** A commit deletes records until so many bytes of pages have changed, or three quarters of the cache's size. */
+    private static final long LEAST_DELETING_BYTES = 4 << 20;
 
     /** The cache keeps one decoded node of a sorted map for so many of its bytes. */
     private static final long CACHE_BYTES_PER_NODE = 16 << 10;
@@ -134,7 +138,7 @@ public final class MapDbState implements AutoCloseable {
      * a read on another thread during one.
      *
      * <p>{@code prefixSubMap} works with keys of {@code Serializer.STRING}, and of {@code BYTE_ARRAY} if the prefix
-     * ends in a byte below {@code 0xFF}.
+     * ends in a byte below {@code 0xFF}. STATE_ON_DISK.md lists the few methods that differ from {@code TreeMap}.
      */
     public <K, V> BTreeMap<K, V> map(String name, GroupSerializer<K> keys, GroupSerializer<V> values) {
         return maps.sorted(name, keys, values, store);
@@ -148,8 +152,7 @@ public final class MapDbState implements AutoCloseable {
      * with an enum, is placed by them. If a map has keys that are not found where they are, this method moves all its
      * entries, which must fit on the heap for that.
      *
-     * <p>MapDB deadlocks if a hash map is changed inside its {@code forEach}, as {@code replaceAll} does. Loop over
-     * {@code keySet()} instead.
+     * <p>Do not add or remove keys inside {@code forEach}: use an iterator.
      */
     public <K, V> HTreeMap<K, V> hashMap(String name, Serializer<K> keys, Serializer<V> values) {
         return maps.hashed(name, keys, values);
@@ -168,9 +171,8 @@ public final class MapDbState implements AutoCloseable {
      * current versions of Java. Do not commit or close the result. Do not let entries expire: times and sizes differ
      * between servers, and {@code expireStoreSize} fails.
      *
-     * <p>Hash sets and hash maps need {@link #hashedAlike}. On a map that you open here, {@code merge} and {@code
-     * compute} may never return if the value has no {@code equals} or is changed in place: use {@code get} and {@code
-     * put}.
+     * <p>Hash sets and hash maps need {@link #hashedAlike}. Most maps that you open here or through {@link #freeze}
+     * need a change of final fields, for which JDK 26 and later have the flag {@code --enable-final-field-mutation}.
      *
      * <p>Sorted maps keep large values outside their nodes by themselves. Do not use {@code valuesOutsideNodesEnable},
      * with which MapDB fails to iterate backwards, or a {@code maxNodeSize} below 6, with which its trees grow
@@ -191,15 +193,32 @@ public final class MapDbState implements AutoCloseable {
         position.set(next.toByteArray());
         maps.store(next);
         StateFormat.adapt(store, pages, next);
-        end = Long.MAX_VALUE;
         if (store.records() instanceof PackedRecords packed) {
             store.tidy(Math.max(LEAST_MIGRATED_BYTES, cacheBytes / 4));
             packed.save();
             end = packed.end();
+        } else {
+            end = Long.MAX_VALUE;
         }
+        boolean hasGarbage = store.hasGarbage();
         DurableStateMachine.Commit commit = pages.commit(end);
         isCommitted = true;
-        return commit;
+        return new PagesCommit(commit, hasGarbage);
+    }
+
+    private record PagesCommit(DurableStateMachine.Commit pages, boolean leavesWork)
+            implements DurableStateMachine.Commit {
+        @Override
+        public void finish() throws IOException {
+            pages.finish();
+        }
+    }
+
+    /** Bounds the journal and the time of a commit, but never lets the files grow while they have garbage. */
+    private boolean mayDelete() {
+        return pages.changedBytes() < Math.max(LEAST_DELETING_BYTES, cacheBytes * 3 / 4)
+                || (store.records() instanceof PackedRecords packed
+                        && packed.end() * PageStore.PAGE_BYTES > sizeBytes());
     }
 
     /** See {@link DurableStateMachine#isCommitDue}. */
@@ -235,7 +254,7 @@ public final class MapDbState implements AutoCloseable {
 
     /** A node commits before each capture, unless it takes the state machine for one on the heap. */
     private FrozenPages lastCommit() {
-        if (!isCommitted && pages.hasChanges()) {
+        if (!isCommitted && pages.changedBytes() > 0) {
             throw new IllegalStateException("the MapDbState was never committed, so a snapshot would lack its changes."
                     + " A node commits only a durable state machine: extend MapDbStateMachine or"
                     + " MapDbTypedStateMachine, and let any wrapper implement DurableStateMachine");
@@ -265,7 +284,8 @@ public final class MapDbState implements AutoCloseable {
     private void reopen(boolean exists) {
         isCommitted = false;
         end = Long.MAX_VALUE;
-        store = new StateStore(exists ? Records.open(pages) : PackedRecords.create(pages), cacheBytes / 4);
+        store = new StateStore(
+                exists ? Records.open(pages) : PackedRecords.create(pages), cacheBytes / 4, this::mayDelete);
         db = new StateDb(store, exists, cachedNodes);
         position = db.atomicVar(POSITION, Serializer.BYTE_ARRAY).createOrOpen();
         maps = new StateMaps(db, position());

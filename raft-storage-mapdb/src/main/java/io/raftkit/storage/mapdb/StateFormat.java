@@ -10,6 +10,7 @@ import io.raftkit.storage.mapdb.pages.FrozenPages;
 import io.raftkit.storage.mapdb.pages.PageStore;
 import io.raftkit.storage.mapdb.pages.PageStream;
 import io.raftkit.storage.mapdb.records.DirectRecords;
+import io.raftkit.storage.mapdb.records.Garbage;
 import io.raftkit.storage.mapdb.records.PackedRecords;
 import io.raftkit.storage.mapdb.records.Records;
 import java.io.BufferedInputStream;
@@ -41,7 +42,7 @@ final class StateFormat {
     /** Begins one with the used parts of the pages of {@link PackedRecords}. */
     private static final int CELLS = 0x524b_5332; // RKS2
 
-    /** Begins one with single records, which is taken during a migration. */
+    /** Begins one with single records, which is taken during a migration, or to leave out {@link Garbage}. */
     private static final int RECORDS = 0x524b_5333; // RKS3
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -111,7 +112,7 @@ final class StateFormat {
         if (!PackedRecords.areOn(frozen)) {
             out.writeInt(PAGES);
             PageStream.write(frozen, out);
-        } else if (PackedRecords.open(frozen).isMigrating()) {
+        } else if (PackedRecords.open(frozen).isMigrating() || !new Garbage(PackedRecords.open(frozen)).isEmpty()) {
             out.writeInt(RECORDS);
             PackedRecords.open(frozen).writeTo(out);
         } else {

@@ -1,6 +1,7 @@
 package io.raftkit.storage.mapdb.maps;
 
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
@@ -8,7 +9,8 @@ import org.mapdb.Serializer;
 
 /**
  * Serializes the values of a map unchanged, and lets {@code merge}, {@code compute}, {@code computeIfPresent} and
- * {@code replaceAll} call their function once.
+ * {@code replaceAll} call their function once. Lets {@code pollFirstEntry} and {@code pollLastEntry} return, which
+ * loop in the same way.
  *
  * <p>MapDB's maps are final, and inherit these methods from {@link ConcurrentMap}. They read a value, call the
  * function, read the value again, and start over unless both copies are equal. The copies never are if the value has no
@@ -17,6 +19,9 @@ import org.mapdb.Serializer;
  * commands in existing logs depend on it. Only the stack tells them apart; it is read only if the values differ.
  */
 class ComputedValues<V> implements Serializer<V> {
+    private static final Set<String> OWN = Set.of(ComputedValues.class.getName());
+    private static final Set<String> POLLS = Set.of("pollFirstEntry", "pollLastEntry");
+
     private final Serializer<V> values;
 
     ComputedValues(Serializer<V> values) {
@@ -25,16 +30,11 @@ class ComputedValues<V> implements Serializer<V> {
 
     @Override
     public boolean equals(V first, V second) {
-        return values.equals(first, second) || isCalledByConcurrentMap();
+        return values.equals(first, second) || Callers.below(OWN).stream().anyMatch(ComputedValues::repeats);
     }
 
-    private static boolean isCalledByConcurrentMap() {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
-                        .dropWhile(name -> name.equals(ComputedValues.class.getName()) || name.startsWith("org.mapdb."))
-                        .findFirst())
-                .filter(ConcurrentMap.class.getName()::equals)
-                .isPresent();
+    private static boolean repeats(StackWalker.StackFrame caller) {
+        return caller.getClassName().equals(ConcurrentMap.class.getName()) || Callers.isOfMapDb(caller, POLLS);
     }
 
     @Override

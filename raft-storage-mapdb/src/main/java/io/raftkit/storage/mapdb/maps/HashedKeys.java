@@ -28,6 +28,7 @@ public final class HashedKeys<K> implements Serializer<K> {
     }
 
     private final Serializer<K> keys;
+    private final Serializer<K> reader;
 
     /** Whether the application's serializer has a hash function of its own. */
     private final boolean hasOwnHash;
@@ -36,6 +37,7 @@ public final class HashedKeys<K> implements Serializer<K> {
 
     public HashedKeys(Serializer<K> keys) {
         this.keys = keys instanceof HashedKeys<K> wrapped ? wrapped.keys : keys;
+        this.reader = Corrections.readable(this.keys);
         this.hasOwnHash = !IdentityHashes.method(this.keys.getClass(), "hashCode", Object.class, int.class)
                 .getDeclaringClass()
                 .getName()
@@ -96,7 +98,7 @@ public final class HashedKeys<K> implements Serializer<K> {
 
     @Override
     public K deserialize(DataInput2 input, int bytes) throws IOException {
-        return keys.deserialize(input, bytes);
+        return reader.deserialize(input, bytes);
     }
 
     @Override

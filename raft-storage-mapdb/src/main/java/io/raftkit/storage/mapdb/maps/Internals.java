@@ -5,6 +5,8 @@ import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.util.Comparator;
+import java.util.Objects;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
@@ -12,10 +14,12 @@ import org.mapdb.BTreeMapJava.KeySet;
 import org.mapdb.BTreeMapJava.Node;
 import org.mapdb.BTreeMapJava.NodeSerializer;
 import org.mapdb.DB;
+import org.mapdb.HTreeMap;
 import org.mapdb.Serializer;
 import org.mapdb.serializer.GroupSerializer;
+import org.mapdb.serializer.SerializerCompressionDeflateWrapper;
 
-/** All access to the parts of MapDB's sorted maps that are not public. */
+/** All access to the parts of MapDB that are not public. */
 @SuppressWarnings("unchecked") // MapDB's fields have raw types
 final class Internals {
     private static final Field FLAGS = field(Node.class, "flags");
@@ -74,8 +78,30 @@ final class Internals {
         return call(() -> (GroupSerializer<Object>) VALUE_SERIALIZER.get(nodes));
     }
 
-    static NodeSerializer withValues(NodeSerializer nodes, GroupSerializer<?> values) {
-        return call(() -> NEW_SERIALIZER.newInstance(KEY_SERIALIZER.get(nodes), KEY_SERIALIZER.get(nodes), values));
+    static GroupSerializer<Object> keys(NodeSerializer nodes) {
+        return call(() -> (GroupSerializer<Object>) KEY_SERIALIZER.get(nodes));
+    }
+
+    static NodeSerializer nodeSerializer(GroupSerializer<?> keys, GroupSerializer<?> values) {
+        return call(() -> NEW_SERIALIZER.newInstance(keys, keys, values));
+    }
+
+    /** The serializer inside one of MapDB's wrappers for compression. */
+    static <T> GroupSerializer<T> wrappedBy(GroupSerializer<T> wrapper) {
+        return (GroupSerializer<T>) get(wrapper, "serializer");
+    }
+
+    static byte[] dictionary(SerializerCompressionDeflateWrapper<?> wrapper) {
+        return (byte[]) get(wrapper, "dictionary");
+    }
+
+    /** The map's own array, with a lock for each segment. */
+    static ReadWriteLock[] locks(HTreeMap<?, ?> map) {
+        return (ReadWriteLock[]) get(map, "locks");
+    }
+
+    private static Object get(Object owner, String name) {
+        return call(() -> field(owner.getClass(), name).get(owner));
     }
 
     /** Passes each collection that is opened to a listener: MapDB puts all of them into a cache by name. */
@@ -101,23 +127,31 @@ final class Internals {
         return map instanceof BTreeMap ? (BTreeMap<Object, Object>) map : null;
     }
 
-    /** Replaces the serializer of the values of a map that was not used yet. */
-    static void setValues(BTreeMap<?, ?> map, GroupSerializer<?> values) {
-        set(map, "nodeSerializer", withValues(nodeSerializer(map), values));
-        set(map, "valueNodeSerializer", values);
-        set(map, "valueSerializer", values);
+    /** Replaces the serializers of a map that was not used yet. */
+    static void setSerializers(BTreeMap<?, ?> map, GroupSerializer<?> keys, GroupSerializer<?> values) {
+        GroupSerializer<?> inNodes = map.getValueInline() ? values : Serializer.RECID;
+        setFinal(map, "nodeSerializer", nodeSerializer(keys, inNodes));
+        setFinal(map, "valueNodeSerializer", inNodes);
+        setFinal(map, "valueSerializer", values);
+        setFinal(map, "keySerializer", keys);
+        setFinal(map, "comparator", keys);
     }
 
-    /** Replaces the serializer of the keys of a map that was not used yet, by one with the same bytes and order. */
-    static void setKeys(BTreeMap<?, ?> map, Serializer<?> keys) {
-        set(map, "keySerializer", keys);
-        set(map, "comparator", keys);
-    }
-
-    private static void set(BTreeMap<?, ?> map, String name, Object value) {
-        call(() -> {
-            field(BTreeMap.class, name).set(map, value);
-            return map;
-        });
+    /**
+     * Only for collections that the application opens through the {@link DB}. MapDB's makers are final, and pass the
+     * application's serializers straight to the constructor.
+     */
+    static void setFinal(Object owner, String name, Object value) {
+        try {
+            field(owner.getClass(), name).set(owner, value);
+        } catch (IllegalAccessException e) {
+            String module =
+                    Objects.requireNonNullElse(Internals.class.getModule().getName(), "ALL-UNNAMED");
+            throw new IllegalStateException(
+                    "a collection from MapDbState.db() or freeze() needs a change of MapDB's final field " + name
+                            + ", which this JVM refuses. Start it with --enable-final-field-mutation=" + module
+                            + ", or open the collection with MapDbState.map or hashMap",
+                    e);
+        }
     }
 }

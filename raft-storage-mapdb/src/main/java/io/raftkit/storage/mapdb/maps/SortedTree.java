@@ -39,6 +39,7 @@ final class SortedTree {
     private final NodeSerializer nodes;
     private final GroupSerializer<Object> keys;
     private final GroupSerializer<Object> values;
+    private final EmptyLeaves emptyLeaves;
     private final Set<Long> sparseLeaves = new LinkedHashSet<>();
 
     /** Has the sparse leaves that exceed {@link #MAX_NOTED_LEAVES}; null if there are none. */
@@ -57,12 +58,20 @@ final class SortedTree {
         this.nodes = Internals.nodeSerializer(map);
         this.keys = map.getKeySerializer();
         this.values = Internals.values(nodes);
+        this.emptyLeaves = new EmptyLeaves(this, map.getComparator());
+    }
+
+    EmptyLeaves emptyLeaves() {
+        return emptyLeaves;
     }
 
     /** The bytes of a node that is about to be stored. */
     byte[] encode(long id, Node written) throws IOException {
         TreeNode node = Internals.open(written);
         byte[] bytes = encode(written, node);
+        if (!node.is(INNER)) {
+            emptyLeaves.written(node);
+        }
         if (node.is(INNER) || !store.isPacked()) {
             return bytes;
         }
@@ -108,7 +117,7 @@ final class SortedTree {
         return keys.valueArraySize(node.keys());
     }
 
-    private int size(TreeNode node) {
+    int size(TreeNode node) {
         return node.is(INNER) ? node.children().length : values.valueArraySize(node.values());
     }
 
@@ -117,8 +126,29 @@ final class SortedTree {
     }
 
     /** Null stands for the end of the map. */
-    private @Nullable Object upperBound(TreeNode node) {
+    @Nullable
+    Object upperBound(TreeNode node) {
         return node.is(RIGHT_EDGE) ? null : lastKey(node);
+    }
+
+    /** Null stands for the beginning of the map. */
+    @Nullable
+    Object lowerBound(TreeNode node) {
+        return node.is(LEFT_EDGE) ? null : keys.valueArrayGet(node.keys(), 0);
+    }
+
+    /**
+     * A leaf with the last entry of an earlier one. It keeps the link and the lower bound of {@code empty}, which a
+     * descending search checks. So its keys are out of order, and it must never be stored.
+     */
+    TreeNode withLastEntryOf(TreeNode earlier, TreeNode empty) {
+        int count = size(earlier);
+        Object key = keys.valueArrayGet(earlier.keys(), earlier.is(LEFT_EDGE) ? count - 1 : count);
+        return new TreeNode(
+                HAS_LAST_KEY,
+                empty.link(),
+                keys.valueArrayFromArray(new Object[] {keys.valueArrayGet(empty.keys(), 0), key}),
+                values.valueArrayCopyOfRange(earlier.values(), count - 1, count));
     }
 
     private TreeNode read(long id) {
@@ -149,12 +179,18 @@ final class SortedTree {
         return id;
     }
 
-    private TreeNode leafWith(Object key) {
+    /** Null stands for the end of the map. From any thread: it follows the link of a node that was just split. */
+    TreeNode leafWith(@Nullable Object key) {
         TreeNode node = read(root());
-        while (node.is(INNER)) {
-            node = read(node.children()[childIndex(node, key)]);
+        while (true) {
+            if (!node.is(RIGHT_EDGE) && (key == null || isBefore(lastKey(node), key))) {
+                node = read(node.link());
+            } else if (node.is(INNER)) {
+                node = read(node.children()[childIndex(node, key)]);
+            } else {
+                return node;
+            }
         }
-        return node;
     }
 
     /** Merges the leaves that have become sparse since the last call. */
@@ -170,6 +206,7 @@ final class SortedTree {
         }
         sparseLeaves.clear();
         unnoted = null;
+        emptyLeaves.clear();
     }
 
     /** Includes the leaf after the range: the only key of an empty last leaf is the bound of the one before. */

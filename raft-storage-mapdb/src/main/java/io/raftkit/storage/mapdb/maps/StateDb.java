@@ -1,15 +1,17 @@
 package io.raftkit.storage.mapdb.maps;
 
+import java.util.Arrays;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
+import org.mapdb.HTreeMap;
 import org.mapdb.Serializer;
 import org.mapdb.serializer.GroupSerializer;
 
-/** A {@link DB} that prepares each sorted map or set that is opened, also if the application does that itself. */
+/**
+ * A {@link DB} that prepares each map or sorted set that is opened. Those of {@link StateMaps} are constructed with their
+ * {@link Corrections}; those that the application opens itself get them afterwards.
+ */
 public final class StateDb extends DB {
-    /** The largest of MapDB's values with a fixed size, a UUID. Those need no {@link LeafValues}. */
-    private static final int MAX_PLAIN_BYTES = 16;
-
     /** @param cachedNodes how many inner nodes of sorted maps to keep on the heap */
     public StateDb(StateStore store, boolean exists, int cachedNodes) {
         super(new NodeCache(store, cachedNodes), exists, true, StateDb.class.getClassLoader(), 0);
@@ -18,19 +20,28 @@ public final class StateDb extends DB {
             if (map != null) {
                 prepare(map, store);
                 store.register(collection, map);
+            } else if (collection instanceof HTreeMap<?, ?> hashed) {
+                prepare(hashed);
             }
         });
     }
 
-    @SuppressWarnings("ReferenceEquality") // MapDB's own object
     private static void prepare(BTreeMap<Object, Object> map, StateStore store) {
+        GroupSerializer<Object> keys = map.getKeySerializer();
         GroupSerializer<Object> values = map.getValueSerializer();
-        boolean mayBeLarge = values.fixedSize() < 0 || values.fixedSize() > MAX_PLAIN_BYTES;
-        if (map.getValueInline() && map.getHasValues() && !(values instanceof LeafValues) && mayBeLarge) {
-            Internals.setValues(map, new LeafValues<>(values, store));
+        GroupSerializer<Object> usedKeys =
+                map.getHasValues() ? Corrections.ofSortedKeys(keys) : Corrections.ofSortedElements(keys);
+        GroupSerializer<Object> usedValues = map.getHasValues() ? Corrections.ofSortedValues(values, store) : values;
+        if (!usedKeys.equals(keys) || !usedValues.equals(values)) {
+            Internals.setSerializers(map, usedKeys, usedValues);
         }
-        if ((Object) map.getKeySerializer() == Serializer.STRING && map.getHasValues()) {
-            Internals.setKeys(map, new PrefixStrings());
+    }
+
+    private static void prepare(HTreeMap<?, ?> map) {
+        Arrays.setAll(Internals.locks(map), segment -> new UpgradableLock());
+        Serializer<?> values = Corrections.ofHashedValues(map.getValueSerializer());
+        if (!values.equals(map.getValueSerializer())) {
+            Internals.setFinal(map, "valueSerializer", values);
         }
     }
 }

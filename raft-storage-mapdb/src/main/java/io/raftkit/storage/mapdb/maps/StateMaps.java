@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link ComputedValues} where they need them.
+ * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link Corrections} where they need them.
  *
  * <p>Each commit stores how the keys of each hash map are placed, after a checksum of its position. Earlier releases
  * ignore that record, so it no longer matches once they have committed, and the maps are examined again.
@@ -34,33 +34,20 @@ public final class StateMaps {
     /** The keys that are looked up when a map is opened whose placement is known. */
     private static final int SAMPLE = 64;
 
-    /** Serializers of immutable values with {@code equals} and a specified hash. */
-    private static final List<Serializer<?>> OF_PLAIN_VALUES = List.of(
-            Serializer.STRING,
-            Serializer.STRING_ORIGHASH,
-            Serializer.STRING_DELTA,
-            Serializer.STRING_DELTA2,
-            Serializer.STRING_INTERN,
-            Serializer.STRING_ASCII,
-            Serializer.STRING_NOSIZE,
-            Serializer.LONG,
-            Serializer.LONG_PACKED,
-            Serializer.LONG_DELTA,
-            Serializer.INTEGER,
-            Serializer.INTEGER_PACKED,
-            Serializer.INTEGER_DELTA,
-            Serializer.SHORT,
-            Serializer.BYTE,
-            Serializer.CHAR,
-            Serializer.BOOLEAN,
-            Serializer.FLOAT,
-            Serializer.DOUBLE,
-            Serializer.UUID,
-            Serializer.BIG_INTEGER,
-            Serializer.BIG_DECIMAL);
-
     private static final List<Serializer<?>> OF_BYTES =
             List.of(Serializer.BYTE_ARRAY, Serializer.BYTE_ARRAY_DELTA, Serializer.BYTE_ARRAY_DELTA2);
+
+    /** These fail on an empty leaf. */
+    private static final List<Serializer<?>> ONLY_FOR_KEYS = List.of(
+            Serializer.STRING_DELTA,
+            Serializer.STRING_DELTA2,
+            Serializer.BYTE_ARRAY_DELTA,
+            Serializer.BYTE_ARRAY_DELTA2,
+            Serializer.LONG_DELTA,
+            Serializer.INTEGER_DELTA);
+
+    private static final List<Serializer<?>> WITHOUT_SIZE =
+            List.of(Serializer.STRING_NOSIZE, Serializer.BYTE_ARRAY_NOSIZE);
 
     private final DB db;
 
@@ -113,15 +100,18 @@ public final class StateMaps {
             String name, GroupSerializer<K> keys, GroupSerializer<V> values, StateStore store) {
         BTreeMap<K, V> map = (BTreeMap<K, V>) sortedMaps.get(name);
         if (map == null || db.isClosed()) {
-            GroupSerializer<K> usedKeys = keys;
-            if (Serializer.STRING.equals(keys)) {
-                forgetSerializer(name + "#keySerializer");
-                usedKeys = (GroupSerializer<K>) new PrefixStrings();
+            if (ONLY_FOR_KEYS.contains(values) && !db.exists(name)) {
+                throw new IllegalArgumentException("the values of the sorted map " + name + " have a delta serializer,"
+                        + " which works only for keys: use the one without DELTA in its name");
             }
-            GroupSerializer<V> usedValues = values;
-            if (!OF_PLAIN_VALUES.contains(values) || values.fixedSize() < 0) {
+            GroupSerializer<K> usedKeys = Corrections.ofSortedKeys(keys);
+            if (!usedKeys.equals(keys)
+                    && keys.equals(db.nameCatalogGetClass(db.nameCatalogLoad(), name + "#keySerializer"))) {
+                forgetSerializer(name + "#keySerializer");
+            }
+            GroupSerializer<V> usedValues = Corrections.ofSortedValues(values, store);
+            if (!usedValues.equals(values)) {
                 forgetSerializer(name + "#valueSerializer");
-                usedValues = new LeafValues<>(values, store);
             }
             map = db.treeMap(name, usedKeys, usedValues).createOrOpen();
             sortedMaps.put(name, map);
@@ -134,7 +124,11 @@ public final class StateMaps {
     public synchronized <K, V> HTreeMap<K, V> hashed(String name, Serializer<K> keys, Serializer<V> values) {
         HTreeMap<K, V> map = (HTreeMap<K, V>) hashMaps.get(name);
         if (map == null || db.isClosed()) {
-            if (OF_PLAIN_VALUES.contains(keys) || OF_BYTES.contains(keys)) {
+            if (WITHOUT_SIZE.contains(keys) && !db.exists(name)) {
+                throw new IllegalArgumentException("the keys of the hash map " + name + " would be stored without their"
+                        + " size, and could not be read: use the serializer without NOSIZE in its name");
+            }
+            if (Corrections.isPlain(keys) || OF_BYTES.contains(keys)) {
                 map = openHashed(name, keys, values);
             } else {
                 HashedKeys<K> hashed = (HashedKeys<K>) hashedKeys.computeIfAbsent(name, any -> new HashedKeys<>(keys));
@@ -151,10 +145,9 @@ public final class StateMaps {
     }
 
     private <K, V> HTreeMap<K, V> openHashed(String name, Serializer<K> keys, Serializer<V> values) {
-        Serializer<V> usedValues = values;
-        if (!OF_PLAIN_VALUES.contains(values)) {
+        Serializer<V> usedValues = Corrections.ofHashedValues(values);
+        if (!usedValues.equals(values)) {
             forgetSerializer(name + "#valueSerializer");
-            usedValues = new ComputedValues<>(values);
         }
         return db.hashMap(name, keys, usedValues).createOrOpen();
     }

@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.maps;
 
+import io.raftkit.storage.mapdb.records.Garbage;
 import io.raftkit.storage.mapdb.records.PackedRecords;
 import io.raftkit.storage.mapdb.records.Records;
 import java.io.IOException;
@@ -11,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import kotlin.collections.LongIterator;
@@ -25,6 +28,7 @@ import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
 import org.mapdb.StoreBinary;
 import org.mapdb.StoreBinaryGetLong;
+import org.mapdb.serializer.GroupSerializer;
 
 /**
  * {@link Records} as a store for MapDB's collections, with a {@link SortedTree} for each sorted one. One thread changes
@@ -45,6 +49,7 @@ public final class StateStore implements StoreBinary {
 
     private final boolean isReadOnly;
     private final long maxRetiredBytes;
+    private final BooleanSupplier mayDelete;
     private final Runnable onClose;
 
     // Guarded by this object.
@@ -70,17 +75,24 @@ public final class StateStore implements StoreBinary {
 
     private volatile boolean isClosed;
 
-    /** @param maxRetiredBytes the size of deleted records to keep on the heap for iterators */
-    public StateStore(Records records, long maxRetiredBytes) {
-        this(records, false, maxRetiredBytes, () -> {});
+    /**
+     * A store that can be changed.
+     *
+     * @param maxRetiredBytes the size of deleted records to keep on the heap for iterators
+     * @param mayDelete whether the next commit has room to delete a record; otherwise that becomes {@link Garbage}
+     */
+    public StateStore(Records records, long maxRetiredBytes, BooleanSupplier mayDelete) {
+        this(records, false, maxRetiredBytes, mayDelete, () -> {});
     }
 
     /** A store that can only be read. */
     public StateStore(Records records, Runnable onClose) {
-        this(records, true, 0, onClose);
+        this(records, true, 0, () -> false, onClose);
     }
 
-    private StateStore(Records records, boolean isReadOnly, long maxRetiredBytes, Runnable onClose) {
+    private StateStore(
+            Records records, boolean isReadOnly, long maxRetiredBytes, BooleanSupplier mayDelete, Runnable onClose) {
+        this.mayDelete = mayDelete;
         this.records = records;
         this.isReadOnly = isReadOnly;
         this.maxRetiredBytes = maxRetiredBytes;
@@ -141,7 +153,7 @@ public final class StateStore implements StoreBinary {
      */
     public void tidy(long migratedBytes) {
         trees().forEach(SortedTree::tidy);
-        deleteReleased();
+        deleteReleased(mayDelete);
         long until = bytesRead() + migratedBytes;
         if (isMigrating() && trees().stream().allMatch(tree -> tree.sweep(until))) {
             synchronized (this) {
@@ -162,21 +174,23 @@ public final class StateStore implements StoreBinary {
         } finally {
             isUnpacking = false;
         }
-        deleteReleased();
+        deleteReleased(() -> true);
         return get(OUTSIDE_COUNT, Serializer.LONG) == null;
     }
 
-    private void deleteReleased() {
-        released.build().forEach(id -> {
-            retire(id);
-            addedOutside--;
-        });
+    private synchronized void deleteReleased(BooleanSupplier mayGoOn) {
+        new Garbage(records).collect(released.build().toArray(), mayGoOn, this::retire);
         released = LongStream.builder();
         if (addedOutside != 0) {
             long count = Objects.requireNonNullElse(get(OUTSIDE_COUNT, Serializer.LONG), 0L) + addedOutside;
             update(OUTSIDE_COUNT, count == 0 ? null : count, Serializer.LONG);
             addedOutside = 0;
         }
+    }
+
+    /** Whether later commits have records to delete. */
+    public synchronized boolean hasGarbage() {
+        return isPacked() && !new Garbage(records).isEmpty();
     }
 
     synchronized long addOutside(byte[] value) {
@@ -194,7 +208,10 @@ public final class StateStore implements StoreBinary {
 
     /** Deletes a record that an iterator may still refer to. */
     synchronized void retire(long id) {
-        byte[] record = Objects.requireNonNull(records.get(id));
+        byte[] record = records.get(id);
+        if (record == null) {
+            return;
+        }
         records.delete(id);
         retired.put(id, record);
         retiredBytes += record.length + RETIRED_OVERHEAD_BYTES;
@@ -236,22 +253,38 @@ public final class StateStore implements StoreBinary {
         }
         try {
             DataInput2 input = new DataInput2.ByteArray(record);
-            if (decoder instanceof NodeSerializer nodes && LeafValues.isMarked(input)) {
-                return markedLeaf(nodes, input);
+            if (decoder instanceof NodeSerializer nodes && treeOf(nodes) == null && isOpening()) {
+                return whileOpening(nodes, input);
             }
-            return serializer.deserialize(input, record.length);
+            R decoded = serializer.deserialize(input, record.length);
+            return decoded instanceof Node ? skippingEmptyLeaves(decoded, decoder) : decoded;
         } catch (IOException e) {
             throw new DBException.SerializationError(e);
         }
     }
 
-    /** A map reads its first leaf while it is being opened, before it has its {@link LeafValues}. */
+    @SuppressWarnings("unchecked") // R is Node
+    private <R> R skippingEmptyLeaves(R node, Serializer<R> serializer) {
+        SortedTree tree = treeOf(serializer);
+        return tree == null ? node : (R) tree.emptyLeaves().inPlaceOf((Node) node);
+    }
+
+    private synchronized @Nullable SortedTree treeOf(Serializer<?> serializer) {
+        return treesBySerializer.get(serializer);
+    }
+
+    /** False for a map that the application has constructed on this store itself, once that is in use. */
+    private static boolean isOpening() {
+        return Callers.below(Set.of(StateStore.class.getName(), NodeCache.class.getName())).stream()
+                .anyMatch(frame -> Callers.isOfMapDb(frame, Set.of("loadLeftEdges")));
+    }
+
+    /** A map reads the left edge of its tree while it is being opened, perhaps before it has its corrections. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // R is Node
-    private <R> R markedLeaf(NodeSerializer nodes, DataInput2 input) throws IOException {
-        NodeSerializer able = Internals.values(nodes) instanceof LeafValues
-                ? nodes
-                : Internals.withValues(nodes, new LeafValues<>(Internals.values(nodes), this));
-        return (R) able.deserialize(input, -1);
+    private <R> R whileOpening(NodeSerializer nodes, DataInput2 input) throws IOException {
+        GroupSerializer<Object> keys = Corrections.ofSortedElements(Internals.keys(nodes));
+        GroupSerializer<Object> values = Corrections.ofSortedValues(Internals.values(nodes), this);
+        return (R) Internals.nodeSerializer(keys, values).deserialize(input, -1);
     }
 
     @Override
@@ -293,10 +326,7 @@ public final class StateStore implements StoreBinary {
     }
 
     private <R> byte[] encode(long id, R record, Serializer<R> serializer) {
-        SortedTree tree;
-        synchronized (this) {
-            tree = treesBySerializer.get(serializer);
-        }
+        SortedTree tree = treeOf(serializer);
         try {
             if (tree != null) {
                 return encodeNode(tree, id, (Node) record);
@@ -313,6 +343,7 @@ public final class StateStore implements StoreBinary {
         try {
             byte[] bytes = tree.encode(id, node);
             dropped.forEach(released::add);
+            addedOutside -= dropped.size();
             return bytes;
         } finally {
             dropped.clear();
@@ -342,7 +373,11 @@ public final class StateStore implements StoreBinary {
     @Override
     public synchronized <R> void delete(long id, Serializer<R> serializer) {
         requireWritable();
-        records().delete(id);
+        if (records() instanceof PackedRecords && !mayDelete.getAsBoolean()) {
+            released.add(id);
+        } else {
+            records.delete(id);
+        }
     }
 
     @Override

@@ -150,9 +150,9 @@ public final class PageStore implements PageSource, Closeable {
         return directory.resolve("records" + FrozenPages.SUFFIX);
     }
 
-    /** Whether pages have changed since the last commit began. */
-    public synchronized boolean hasChanges() {
-        return !changed.isEmpty();
+    /** The size of the pages that have changed since the last commit began. */
+    public synchronized long changedBytes() {
+        return (long) changed.size() * PAGE_BYTES;
     }
 
     /** Whether so much has changed that a commit is due. */

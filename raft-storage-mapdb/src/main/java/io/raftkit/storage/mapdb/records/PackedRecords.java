@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,14 +194,19 @@ public final class PackedRecords implements Records {
         }
     }
 
-    /** Writes the next id, then the id, length and bytes of each record, then 0. */
+    /** Writes the next id, then the id, length and bytes of each record that is no {@link Garbage}, then 0. */
     public void writeTo(DataOutputStream target) throws IOException {
+        LongPredicate isGarbage = new Garbage(this).members();
         target.writeLong(nextId);
         ByteArrayOutputStream record = new ByteArrayOutputStream();
         tree.forEach((key, fragment) -> {
+            long id = (key - Long.MIN_VALUE) >>> FRAGMENT_BITS;
+            if (isGarbage.test(id)) {
+                return;
+            }
             record.writeBytes(fragment);
             if (fragment.length < FRAGMENT_BYTES) {
-                target.writeLong((key - Long.MIN_VALUE) >>> FRAGMENT_BITS);
+                target.writeLong(id);
                 target.writeInt(record.size());
                 record.writeTo(target);
                 record.reset();
@@ -208,7 +214,7 @@ public final class PackedRecords implements Records {
         });
         for (long id = migratedId + 1; old != null && id <= lastOldId; id++) {
             byte[] bytes = old.get(id);
-            if (bytes != null) {
+            if (bytes != null && !isGarbage.test(id)) {
                 target.writeLong(id);
                 target.writeInt(bytes.length);
                 target.write(bytes);

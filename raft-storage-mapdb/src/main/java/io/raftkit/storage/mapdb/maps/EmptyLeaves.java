@@ -1,0 +1,164 @@
+package io.raftkit.storage.mapdb.maps;
+
+import static io.raftkit.storage.mapdb.maps.TreeNode.LEFT_EDGE;
+import static io.raftkit.storage.mapdb.maps.TreeNode.RIGHT_EDGE;
+
+import java.lang.StackWalker.StackFrame;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.mapdb.BTreeMapJava.Node;
+
+/**
+ * Lets searches skip the leaves that removals have emptied. MapDB would read them all for each entry that is taken from
+ * a queue. They cannot be merged before the next commit: a descending iterator relies on the links that it has seen.
+ *
+ * <p>So the tree stays as it is. A search that reads several empty leaves in a row gets another leaf in place of the
+ * next one, from the far end of the gap. All other readers get the stored leaf.
+ */
+final class EmptyLeaves {
+    /** Reading so many leaves costs about as much as a look at the stack. */
+    private static final int READS_BEFORE_SKIP = 4;
+
+    private static final int MAX_GAPS = 1 << 14;
+
+    private static final Set<String> STORE =
+            Set.of(EmptyLeaves.class.getName(), StateStore.class.getName(), NodeCache.class.getName());
+
+    /** These only follow the link of an empty leaf. */
+    private static final Set<String> ASCENDING = Set.of(
+            "firstEntry",
+            "firstKey2",
+            "findHigher",
+            "findHigherKey",
+            "advanceFrom",
+            "advanceFromLo",
+            "forEach",
+            "forEachKey",
+            "forEachValue");
+
+    /** These descend, and end at the first entry. */
+    private static final Set<String> DESCENDING =
+            Set.of("lastEntry", "lastKey2", "findLower", "findLowerKey", "isEmpty");
+
+    /** The map has no key above {@code after}, up to and including {@code upTo}. Null is an end of the map. */
+    private record Gap(@Nullable Object after, @Nullable Object upTo) {}
+
+    private final SortedTree tree;
+    private final Comparator<Object> order;
+
+    /** By {@link Gap#after}. Guarded by this object. */
+    private final TreeMap<@Nullable Object, Gap> gaps;
+
+    private volatile boolean hasGaps;
+
+    /** Not guarded: a wrong count only costs time. */
+    private int readInARow;
+
+    EmptyLeaves(SortedTree tree, Comparator<Object> order) {
+        this.tree = tree;
+        this.order = order;
+        this.gaps = new TreeMap<>(Comparator.nullsFirst(order));
+    }
+
+    /** Notes a leaf that is about to be stored. */
+    synchronized void written(TreeNode leaf) {
+        boolean isEmpty = tree.size(leaf) == 0;
+        if (!isEmpty && !hasGaps) {
+            return;
+        }
+        Gap own = new Gap(tree.lowerBound(leaf), tree.upperBound(leaf));
+        Gap all = removeGapsAround(own);
+        if (gaps.size() >= MAX_GAPS) {
+            gaps.clear();
+        }
+        if (isEmpty) {
+            gaps.put(all.after, all);
+        } else {
+            if (own.after != null) {
+                addUnlessEmpty(new Gap(all.after, own.after));
+            }
+            if (own.upTo != null) {
+                addUnlessEmpty(new Gap(own.upTo, all.upTo));
+            }
+        }
+        hasGaps = !gaps.isEmpty();
+    }
+
+    /** Removes the gaps that overlap or touch a range, and returns its union with them. */
+    private Gap removeGapsAround(Gap range) {
+        Object after = range.after;
+        Object upTo = range.upTo;
+        var candidates = range.upTo == null ? gaps : gaps.headMap(range.upTo, true);
+        for (Iterator<Gap> each = candidates.descendingMap().values().iterator(); each.hasNext(); each.remove()) {
+            Gap gap = each.next();
+            if (compare(range.after, gap.upTo) > 0) {
+                break;
+            }
+            after = Comparator.nullsFirst(order).compare(gap.after, after) < 0 ? gap.after : after;
+            upTo = Comparator.nullsLast(order).compare(gap.upTo, upTo) > 0 ? gap.upTo : upTo;
+        }
+        return new Gap(after, upTo);
+    }
+
+    private void addUnlessEmpty(Gap gap) {
+        if (compare(gap.after, gap.upTo) < 0) {
+            gaps.put(gap.after, gap);
+        }
+    }
+
+    private int compare(@Nullable Object lowerBound, @Nullable Object upperBound) {
+        return lowerBound == null || upperBound == null ? -1 : order.compare(lowerBound, upperBound);
+    }
+
+    /** The leaves were merged. */
+    synchronized void clear() {
+        gaps.clear();
+        hasGaps = false;
+    }
+
+    private synchronized @Nullable Gap gapWith(TreeNode leaf) {
+        var before = gaps.floorEntry(tree.lowerBound(leaf));
+        return before != null && compare(tree.upperBound(leaf), before.getValue().upTo) <= 0 ? before.getValue() : null;
+    }
+
+    /** The node to give to the caller of the store, which has asked for {@code stored}. */
+    Node inPlaceOf(Node stored) {
+        if (!hasGaps) {
+            return stored;
+        }
+        TreeNode leaf = Internals.open(stored);
+        if (tree.size(leaf) > 0) {
+            readInARow = 0;
+            return stored;
+        }
+        if (++readInARow < READS_BEFORE_SKIP || leaf.is(LEFT_EDGE | RIGHT_EDGE)) {
+            return stored;
+        }
+        readInARow = 0;
+        Gap gap = gapWith(leaf);
+        return gap == null ? stored : Internals.close(skip(leaf, gap));
+    }
+
+    private TreeNode skip(TreeNode empty, Gap gap) {
+        List<StackFrame> callers = Callers.below(STORE).stream()
+                .dropWhile(frame -> frame.getMethodName().endsWith("getNode"))
+                .toList();
+        if (Callers.isOfMapDb(callers.get(0), ASCENDING)) {
+            return tree.leafWith(gap.upTo);
+        }
+        boolean descends = callers.get(0).getClassName().contains("$descendingLeafIterator")
+                && callers.stream().anyMatch(frame -> Callers.isOfMapDb(frame, DESCENDING));
+        for (Object bound = descends ? gap.after : null; bound != null; ) {
+            TreeNode before = tree.leafWith(bound);
+            if (tree.size(before) > 0) {
+                return tree.withLastEntryOf(before, empty);
+            }
+            bound = tree.lowerBound(before);
+        }
+        return empty;
+    }
+}

@@ -1,0 +1,52 @@
+package io.raftkit.storage.mapdb.maps;
+
+import java.io.IOException;
+import java.nio.CharBuffer;
+import org.mapdb.DataInput2;
+import org.mapdb.DataOutput2;
+import org.mapdb.serializer.SerializerStringAscii;
+
+/**
+ * {@code Serializer.STRING_ASCII} for sorted keys. MapDB stores only the low byte of each letter, which puts a key with
+ * a wider one out of order, and hides its neighbours too. Here, such a key has a {@link #MARK} before its length, and
+ * each letter from {@link #ESCAPE} on takes three bytes. Earlier releases read those as three letters.
+ */
+final class NarrowStrings extends SerializerStringAscii {
+    /** MapDB reads this as a leading zero of the packed length, and never writes it. */
+    private static final byte MARK = 0;
+
+    private static final char ESCAPE = 0xFF;
+
+    @Override
+    public void serialize(DataOutput2 output, String key) throws IOException {
+        if (key.chars().allMatch(letter -> letter <= ESCAPE)) {
+            super.serialize(output, key);
+            return;
+        }
+        StringBuilder escaped = new StringBuilder();
+        key.chars().forEach(letter -> {
+            if (letter >= ESCAPE) {
+                escaped.append(ESCAPE).append((char) (letter >> Byte.SIZE));
+            }
+            escaped.append((char) (letter & 0xFF));
+        });
+        output.writeByte(MARK);
+        super.serialize(output, escaped.toString());
+    }
+
+    @Override
+    public String deserialize(DataInput2 input, int bytes) throws IOException {
+        boolean isEscaped = input.readByte() == MARK;
+        input.setPos(input.getPos() - 1);
+        String stored = super.deserialize(input, bytes);
+        if (!isEscaped) {
+            return stored;
+        }
+        StringBuilder key = new StringBuilder();
+        for (CharBuffer rest = CharBuffer.wrap(stored); rest.hasRemaining(); ) {
+            char letter = rest.get();
+            key.append(letter == ESCAPE ? (char) (rest.get() << Byte.SIZE | rest.get()) : letter);
+        }
+        return key.toString();
+    }
+}

@@ -1,0 +1,85 @@
+package io.raftkit.storage.mapdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.testkit.files.CrashFileSystem;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.NavigableMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mapdb.BTreeMap;
+import org.mapdb.DataInput2;
+import org.mapdb.Serializer;
+import org.mapdb.serializer.SerializerLong;
+
+/** Taking an entry from a queue does not read the leaves that earlier removals have emptied. */
+class EmptyLeavesTest {
+    private static final long COUNT = 2_000;
+
+    private final MapDbState state = MapDbState.open(CrashFileSystem.create().directory("state"));
+    private long decoded;
+    private final BTreeMap<Long, Long> map = state.db()
+            .treeMap("map", new Counting(), Serializer.LONG)
+            .maxNodeSize(8)
+            .create();
+
+    private final class Counting extends SerializerLong {
+        @Override
+        public Object valueArrayDeserialize(DataInput2 input, int size) throws IOException {
+            decoded++;
+            return super.valueArrayDeserialize(input, size);
+        }
+    }
+
+    @BeforeEach
+    void fill() {
+        LongStream.rangeClosed(-1, COUNT).forEach(key -> map.put(key, key));
+        decoded = 0;
+    }
+
+    @AfterEach
+    void close() {
+        state.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aMapIsDrainedFromBothEndsAtEachLevel(int level) throws IOException {
+        States.commit(state, level);
+        for (long taken = 0; taken < COUNT / 2; taken++) {
+            assertThat(map.pollFirstEntry().getValue()).isEqualTo(taken - 1);
+            assertThat(map.pollLastEntry().getValue()).isEqualTo(COUNT - taken);
+        }
+        assertThat(decoded / COUNT).isLessThan(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRangeIsDrainedWhileEntriesArePutBack(boolean descends) {
+        NavigableMap<Long, Long> queue = descends ? map.subMap(0L, COUNT).descendingMap() : map.subMap(0L, COUNT);
+        long taken = 0;
+        for (; !queue.isEmpty(); taken++) {
+            long key = descends ? COUNT - 1 - taken : taken;
+            assertThat(queue.navigableKeySet().pollFirst()).isEqualTo(key);
+            queue.put(key, key);
+            assertThat(queue.pollFirstEntry().getValue()).isEqualTo(key);
+        }
+        assertThat(taken).isEqualTo(COUNT);
+        assertThat(decoded / COUNT).isLessThan(50);
+    }
+
+    @Test
+    void anIteratorSeesEachEntryOnceWhileOtherCallsSkipLeaves() {
+        long expected = COUNT;
+        for (Iterator<Long> each = map.descendingKeyIterator(); each.hasNext(); each.remove()) {
+            assertThat(each.next()).isEqualTo(expected--).isEqualTo(map.lastKey());
+        }
+        assertThat(expected).isEqualTo(-2);
+        map.verify();
+    }
+}
