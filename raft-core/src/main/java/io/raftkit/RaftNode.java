@@ -21,12 +21,15 @@ import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.IndexedAnswer;
 import io.raftkit.spi.NodeObserver;
 import io.raftkit.spi.RequestFuture;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.SnapshotStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +58,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     private final NodeRuntime runtime;
     private final ClientRequests requests;
     private final NodeMonitor monitor;
+    private final List<RiskSource> riskSources = new CopyOnWriteArrayList<>();
 
     RaftNode(NodeRuntime runtime) {
         this.runtime = runtime;
@@ -68,7 +72,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Recovers the node from its stores, listens for other members, and takes part in elections.
+     * Recovers the node from its stores, listens for other members, and takes part in elections. With empty
+     * stores and only itself as a member, it first waits for a call from its former cluster: 2.5 s over TCP.
      *
      * @return this node
      * @throws io.raftkit.error.StorageException if the log or the snapshots are damaged, in use, or belong to another
@@ -275,6 +280,27 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
+     * Replaces this node's state by a snapshot of another member: of the majority, if that has {@linkplain
+     * RaftNodeBuilder#outvoteReplicas outvoted} it. The node keeps its log, term and vote, and applies no commands
+     * meanwhile. A call during a rebuild waits for that one.
+     *
+     * <p>The future completes with the snapshot's last index once the new state is durable. It fails with {@code
+     * UnreachableException} if no member gives a snapshot, and with {@code StorageException} if that cannot be stored;
+     * the state is then unchanged.
+     */
+    public CompletableFuture<Long> rebuildState() {
+        return requests.rebuildState();
+    }
+
+    /**
+     * Declares this node's state right although it was reported to differ, and so lets it spread to other members. A
+     * later difference is reported again. The future completes with the last applied index once that is durable.
+     */
+    public CompletableFuture<Long> acceptState() {
+        return requests.acceptState();
+    }
+
+    /**
      * One consistent view of this node. After it has failed or was closed, it is not the leader and knows none.
      *
      * @throws IllegalStateException if it was never started
@@ -290,7 +316,20 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
 
     /** The lasting conditions that endanger the data, as far as this node knows. They change no {@link #health}. */
     public List<Risk> risks() {
-        return monitor.risks();
+        return Stream.concat(
+                        monitor.risks().stream(), riskSources.stream().flatMap(each -> RiskSource.of(each).stream()))
+                .distinct()
+                .toList();
+    }
+
+    /** Adds the risks of a part that this node does not know, such as a port, to {@link #risks}. */
+    public void addRiskSource(RiskSource source) {
+        riskSources.add(source);
+    }
+
+    /** Undoes {@link #addRiskSource}. */
+    public void removeRiskSource(RiskSource source) {
+        riskSources.remove(source);
     }
 
     /**

@@ -101,6 +101,18 @@ public sealed interface Input {
     }
 
     /**
+     * A server has connected to this one, which belongs to no cluster.
+     *
+     * @param hasCluster false for a host, whose connection does not show whether it has a replica of this group
+     */
+    record Called(NodeId peer, boolean hasCluster) implements Input {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.onCalled(this);
+        }
+    }
+
+    /**
      * The transport drops messages to a server because its send queue is full. The server may be slow or unreachable.
      */
     record Congested(NodeId peer) implements Input {
@@ -168,6 +180,8 @@ public sealed interface Input {
         R onDisconnected(Disconnected input);
 
         R onHostChanged(HostChanged input);
+
+        R onCalled(Called input);
 
         R onCongested(Congested input);
 

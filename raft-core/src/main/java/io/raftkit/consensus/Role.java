@@ -244,6 +244,11 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
     }
 
     @Override
+    public Role onCalled(Input.Called called) {
+        return this;
+    }
+
+    @Override
     public Role onHostChanged(Input.HostChanged changed) {
         return this;
     }
@@ -330,6 +335,16 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
 
     @Override
     public final Role onChecksumsResponse(Message.ChecksumsResponse message) {
+        return this;
+    }
+
+    @Override
+    public final Role onRequestState(Message.RequestState message) {
+        return this;
+    }
+
+    @Override
+    public final Role onStateOffer(Message.StateOffer message) {
         return this;
     }
 

@@ -1,16 +1,26 @@
 package io.raftkit.machines;
 
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.util.AbstractList;
 import java.util.Collection;
 import java.util.List;
 
 /** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
-public final class Parts extends AbstractList<StateMachine> {
+public final class Parts extends AbstractList<StateMachine> implements RiskSource {
     private final List<Part> parts;
+    private final Runnable share;
 
-    public Parts(Collection<Part> parts) {
+    public Parts(Collection<Part> parts, Runnable share) {
         this.parts = List.copyOf(parts);
+        this.share = share;
+    }
+
+    /** Lets later captures contain all parts, and returns the application version in which all are in force. */
+    public int captureAll() {
+        share.run();
+        return parts.stream().mapToInt(Part::since).max().orElse(0);
     }
 
     @Override
@@ -35,5 +45,10 @@ public final class Parts extends AbstractList<StateMachine> {
     /** See {@link Part#resetUnlessInForce}. */
     public void resetUnlessInForce(int applicationVersion) {
         parts.forEach(part -> part.resetUnlessInForce(applicationVersion));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return parts.stream().flatMap(part -> part.risks().stream()).toList();
     }
 }

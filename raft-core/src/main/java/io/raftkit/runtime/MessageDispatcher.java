@@ -3,8 +3,10 @@ package io.raftkit.runtime;
 import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
+import io.raftkit.runtime.apply.StateRebuild;
 import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.Inbox;
@@ -36,9 +38,12 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     private final SnapshotSender snapshotSender;
     private final SnapshotReceiver snapshotReceiver;
     private final JoinRequests joins;
+    private final StateRebuild rebuild;
     private final ReplicaComparison comparison;
     private final ServiceProbe probe;
     private final ClientAddresses clientAddresses;
+
+    private final OtherClusters otherClusters;
 
     @Inject
     MessageDispatcher(
@@ -51,9 +56,12 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             SnapshotSender snapshotSender,
             SnapshotReceiver snapshotReceiver,
             JoinRequests joins,
+            StateRebuild rebuild,
             ReplicaComparison comparison,
             ServiceProbe probe,
-            ClientAddresses clientAddresses) {
+            ClientAddresses clientAddresses,
+            OtherClusters otherClusters) {
+        this.otherClusters = otherClusters;
         this.peers = peers;
         this.lifecycle = lifecycle;
         this.inbox = inbox;
@@ -63,6 +71,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
         this.snapshotSender = snapshotSender;
         this.snapshotReceiver = snapshotReceiver;
         this.joins = joins;
+        this.rebuild = rebuild;
         this.comparison = comparison;
         this.probe = probe;
         this.clientAddresses = clientAddresses;
@@ -70,6 +79,9 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
 
     @Override
     public void receive(NodeId from, Envelope envelope) {
+        if (peers.isOfOtherClusterOrNone(envelope)) {
+            otherClusters.met(from, envelope.cluster());
+        }
         if (!peers.isOurs(envelope) || !lifecycle.isRunning()) {
             return;
         }
@@ -102,6 +114,10 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             comparison.onRequest(from, request);
         } else if (message instanceof Message.ChecksumsResponse response) {
             comparison.onResponse(from, response);
+        } else if (message instanceof Message.RequestState request) {
+            rebuild.onRequest(from, request);
+        } else if (message instanceof Message.StateOffer offer) {
+            rebuild.onOffer(from, offer);
         } else if (message instanceof Message.ClientAddress address) {
             clientAddresses.received(from, address);
         } else {
@@ -119,6 +135,8 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
                 || message instanceof Message.FetchSnapshot
                 || message instanceof Message.RequestChecksums
                 || message instanceof Message.ChecksumsResponse
+                || message instanceof Message.RequestState
+                || message instanceof Message.StateOffer
                 || message instanceof Message.ClientAddress;
     }
 
@@ -132,6 +150,14 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
                     .forEach(response -> peers.send(from, response));
         } else if (message instanceof Message.ReadIndex forwarded) {
             peers.send(from, new Message.ReadIndexResponse(forwarded.requests(), Message.ReadIndexResponse.REFUSED));
+        }
+    }
+
+    @Override
+    public void met(NodeId peer, ClusterId cluster) {
+        otherClusters.met(peer, cluster);
+        if (peers.cluster().equals(ClusterId.NONE)) {
+            inbox.offer(new Input.Called(peer, !cluster.equals(ClusterId.NONE)));
         }
     }
 

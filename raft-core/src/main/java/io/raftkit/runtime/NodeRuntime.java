@@ -9,6 +9,7 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
@@ -23,6 +24,7 @@ import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
@@ -47,6 +49,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final NodeSettings settings;
     private final NodePorts ports;
     private final EarlyParts early;
+    private final StateTrust trust;
     private final CommandLimit commandLimit;
     private final NodeMonitor monitor;
     private final ClientRequests requests;
@@ -73,6 +76,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.ports = ports;
         this.early = EarlyParts.create(
                 this.settings, ports.listener(), ports.loops(), ports.hosting().watch());
+        this.trust = new StateTrust(this.settings, ports.snapshots());
         this.commandLimit = new CommandLimit(settings.config().maxCommandBytes(), maxPayloadBytes);
         this.monitor = new NodeMonitor(this.settings, early, () -> node);
         CommandCheck check = new CommandCheck(this.settings, commandLimit, ports.application());
@@ -127,9 +131,9 @@ public final class NodeRuntime implements AutoCloseable {
             LOG.info("{} starts with RaftKit {}", settings, RaftKitVersion.current());
         }
         if (commandLimit.isContradictory()) {
-            LOG.warn("{} will refuse some commands: {}", settings, commandLimit);
+            warnOfSetup("will refuse some commands: " + commandLimit);
         }
-        ports.durability().warning().ifPresent(warning -> LOG.warn("{} {}", settings, warning));
+        ports.durability().warning().ifPresent(this::warnOfSetup);
         try {
             // Recover from the stores: nothing is sent or received yet.
             ApplicationState application = ports.application();
@@ -149,15 +153,18 @@ public final class NodeRuntime implements AutoCloseable {
             application.claim(settings.toString(), latest != null);
             isMachineClaimed = true;
             incarnation = log.incarnation();
+            Snapshot beginning = ReplicatedState.beginning(application, log, latest);
+            trust.recover(beginning == null ? 0 : beginning.index());
             String address = settings.endpoint().address();
             RecoveredState state = new RecoveredState(
                     log,
-                    ReplicatedState.beginning(application, log, latest),
+                    beginning,
                     settings.members(),
                     settings.joinAs(),
                     ports.transport().isReachable(address) ? address : "",
                     settings.levels(),
-                    ports.hosting().watch().beats(settings.config()));
+                    ports.hosting().watch().beats(settings.config()),
+                    Listening.founding(settings, ports.transport()));
             RaftCore core = RaftCore.recover(
                     settings.self(),
                     configOfCore(),
@@ -167,7 +174,8 @@ public final class NodeRuntime implements AutoCloseable {
 
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
-            NodeComponent wired = DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, core);
+            NodeComponent wired =
+                    DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, trust, core);
             early.lifecycle().onFailure(cause -> failed(wired, cause));
             early.diskPolicy()
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
@@ -178,6 +186,7 @@ public final class NodeRuntime implements AutoCloseable {
             wired.healthWatch().start();
             watch(wired, loops);
             node = wired;
+            Listening.await(settings, ports, wired.peers());
         } catch (RuntimeException | Error e) {
             close();
             Library.explain(e).filter(unused -> e instanceof Error).ifPresent(explanation -> {
@@ -195,6 +204,7 @@ public final class NodeRuntime implements AutoCloseable {
                         new Transport.Local(settings.group(), settings.endpoint(), incarnation),
                         wired.messageDispatcher());
         wired.peers().connect(recovered.configuration());
+        wired.otherClusters().start();
         wired.versionCheck().check(recovered.configuration());
         early.reporter().recovered(recovered);
         ports.hosting().watch().start(wired.messageDispatcher());
@@ -221,6 +231,11 @@ public final class NodeRuntime implements AutoCloseable {
             EventReporter reporter = early.reporter();
             LoopWatch.start(reporter.loop(), loops.disk(), limit, reporter::listenerIsHeldUp);
         }
+    }
+
+    private void warnOfSetup(String warning) {
+        LOG.warn("{} {}", settings, warning);
+        early.risks().begin(warning, Risk.Kind.SETUP, settings + " " + warning);
     }
 
     /** Commands are committed meanwhile, but clients get no results, so a leader hands over its leadership. */

@@ -10,17 +10,21 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.recovery.Restore;
+import io.raftkit.runtime.session.ImportedState;
+import io.raftkit.server.settings.StoreSpec;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.snapshot.SnapshotArchive;
+import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
-import io.raftkit.storage.mapdb.MapDbLogStore;
+import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -62,6 +66,29 @@ public final class Backups {
         }
     }
 
+    /**
+     * Makes a backup of a state machine that you have filled with existing data. {@linkplain #restore Restore} it, and
+     * start the servers with empty state machines. Needs space for two copies of the state beside {@code file}.
+     *
+     * @param filled on the heap or on disk, and not in use by a node. It is not closed
+     * @throws IOException if the file exists or cannot be written
+     */
+    public static Snapshot create(StateMachine filled, Path file, Progress progress) throws IOException {
+        if (Files.exists(file)) {
+            throw new FileAlreadyExistsException(file.toString());
+        }
+        Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+        Path temporary = Files.createTempDirectory(parent, file.getFileName() + ".");
+        try (SnapshotStore store = FileSnapshotStore.open(temporary)) {
+            Snapshot state = ImportedState.write(filled, store, System.currentTimeMillis());
+            try (SnapshotStream backup = new SnapshotStream(state, store.open(state))) {
+                return SnapshotArchive.save(backup, file, done -> progress.update(done, state.sizeBytes()));
+            }
+        } finally {
+            ServerDirectory.delete(temporary);
+        }
+    }
+
     private static SnapshotStream await(CompletableFuture<SnapshotStream> backup) throws IOException {
         try {
             return backup.get();
@@ -82,7 +109,7 @@ public final class Backups {
     /**
      * Creates the data directory of a server that is the only member of a new cluster, with the state in a backup.
      * Other servers join it with empty directories. If this fails, no server starts in the directory until a restore
-     * has succeeded. For other stores than those of a directory, see {@link Restore}.
+     * has succeeded. For other stores than those of a directory, see {@link RaftServerBuilder#restore}.
      *
      * @param directory new or empty
      * @param self the id of the server, and its address for other nodes
@@ -90,23 +117,54 @@ public final class Backups {
      * @throws IOException if the backup is damaged, or the directory contains data or cannot be written
      */
     public static Snapshot restore(Path file, Path directory, Endpoint self, Progress progress) throws IOException {
-        return restore(file, directory, GroupId.DEFAULT, self, progress);
+        try {
+            ServerDirectory.openForImport(directory).close(); // if the file cannot be read, no server must start here
+        } catch (BadInputException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return restore(file, directory, groupOf(file), self, progress);
     }
 
-    /** Like {@link #restore(Path, Path, Endpoint, Progress)}, for a server with the setting {@code group}. */
+    /**
+     * The setting {@code group} of the servers of which a backup was made. The default for a group of hosts, and for a
+     * backup from before 0.4.0.
+     *
+     * @throws IOException if the file is damaged, or is no backup
+     */
+    public static GroupId groupOf(Path file) throws IOException {
+        return SnapshotArchive.origin(file)
+                .filter(SnapshotStream.Origin::isOfLoneNode)
+                .map(SnapshotStream.Origin::group)
+                .orElse(GroupId.DEFAULT);
+    }
+
+    /** Like {@link #restore(Path, Path, Endpoint, Progress)}, for another {@code group} than {@link #groupOf}. */
     public static Snapshot restore(Path file, Path directory, GroupId group, Endpoint self, Progress progress)
             throws IOException {
-        try (ServerDirectory data = ServerDirectory.openForImport(directory);
+        return restore(file, directory, Restore.as(group, self), progress);
+    }
+
+    /**
+     * Like {@link #restore(Path, Path, Endpoint, Progress)}, also for one of several first members: pass {@code
+     * Restore.among(Backups.groupOf(file), id, members)} on each of them.
+     */
+    public static Snapshot restore(Path file, Path directory, Restore server, Progress progress) throws IOException {
+        return restore(file, StoreSpec.in(directory), server, progress);
+    }
+
+    static Snapshot restore(Path file, StoreSpec stores, Restore server, Progress progress) throws IOException {
+        try (ServerDirectory data = stores.openForImport();
                 SnapshotStream backup =
                         new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file))) {
             long total = backup.snapshot().sizeBytes();
-            Snapshot first = Restore.as(group, self)
-                    .into(
-                            MapDbLogStore.open(data.log()),
-                            FileSnapshotStore.open(data.snapshots()),
-                            backup,
-                            done -> progress.update(done, total));
-            data.importedBy(self.id());
+            Snapshot first = server.into(
+                    ServedNode.log(stores, data),
+                    ServedNode.snapshots(stores, data),
+                    backup,
+                    done -> progress.update(done, total));
+            if (data != null) {
+                data.importedBy(server.self().id());
+            }
             return first;
         } catch (BadInputException | StorageException e) {
             throw new IOException(e.getMessage(), e);

@@ -4,11 +4,17 @@ import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Risk;
+import io.raftkit.recovery.Stores;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.settings.ApplicationSpec;
 import io.raftkit.server.settings.ServerSpec;
+import io.raftkit.snapshot.FileSnapshotStore;
+import io.raftkit.storage.mapdb.MapDbLogStore;
 import io.raftkit.transport.netty.HostPort;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -74,6 +80,13 @@ public final class RaftServer implements AutoCloseable {
         return new RaftServerBuilder();
     }
 
+    /** The default log and snapshots in the data directory of a stopped server, to {@link Stores#moveTo move} them. */
+    public static Stores storesIn(Path directory) {
+        return Stores.of(
+                () -> MapDbLogStore.open(directory.resolve("log")),
+                () -> FileSnapshotStore.open(directory.resolve("snapshots")));
+    }
+
     /** Its thread begins with the first task. */
     private static ScheduledExecutorService timer(String name) {
         return new ScheduledThreadPoolExecutor(1, daemons(name), new ThreadPoolExecutor.DiscardPolicy());
@@ -109,6 +122,10 @@ public final class RaftServer implements AutoCloseable {
             return spec.spelling().refusingAs(IllegalArgumentException::new, () -> {
                 security.start(timer);
                 served.start();
+                served.addRiskSource(security);
+                served.addRiskSource(() -> spec.warnings().stream()
+                        .map(line -> new Risk(Risk.Kind.SETUP, line))
+                        .toList());
                 ports.open();
                 return this;
             });
@@ -158,6 +175,11 @@ public final class RaftServer implements AutoCloseable {
      */
     public boolean waitsForOthers() {
         return served.waitsForOthers();
+    }
+
+    /** The {@linkplain RaftNode#risks risks} of the node or host, with those of the tokens and ports. */
+    public List<Risk> risks() {
+        return served.risks();
     }
 
     /** The id of the node, and its address for other nodes. */

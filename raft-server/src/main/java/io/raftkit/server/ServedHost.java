@@ -18,6 +18,7 @@ import io.raftkit.metrics.HostMetrics;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Risk;
 import io.raftkit.server.groups.GroupRoutes;
 import io.raftkit.server.groups.HostHealth;
 import io.raftkit.server.groups.HostRoutes;
@@ -36,6 +37,7 @@ import io.raftkit.server.settings.StoreSpec;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.spi.Admission;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
 import io.raftkit.storage.mapdb.MapDbSharedLog;
 import java.nio.file.Path;
@@ -65,6 +67,7 @@ final class ServedHost implements Served {
     private final ServedGroups groups;
     private final CompletableFuture<Throwable> failed = new CompletableFuture<>();
     private final @Nullable ServerDirectory directory;
+    private @Nullable RaftHostBuilder given;
     private volatile @Nullable Running running;
     private volatile @Nullable HostMetrics metrics;
 
@@ -83,12 +86,16 @@ final class ServedHost implements Served {
         this.admission = security.admission(host -> false);
         this.groups = new ServedGroups(spec.id(), spec.application().routes());
         StoreSpec.Directory wanted = spec.stores().directory();
-        this.directory = wanted == null ? null : directory(spec, wanted, application.setup());
+        this.directory = wanted == null ? null : directory(wanted, application.setup());
     }
 
-    private static ServerDirectory directory(ServerSpec spec, StoreSpec.Directory wanted, Object setup) {
+    private ServerDirectory directory(StoreSpec.Directory wanted, Object setup) {
         return spec.spelling().refusingAs(StorageException::new, () -> {
-            ServerDirectory opened = ServerDirectory.openForHost(wanted.path(), spec.id(), wanted.allowsForeignFiles());
+            ServerDirectory opened = ServerDirectory.openForHost(
+                    wanted.path(),
+                    spec.id(),
+                    file -> wanted.allowsForeignFiles()
+                            || givenBuilder().givenParts().contains("log"));
             try {
                 return wanted.claim(opened, setup);
             } catch (RuntimeException e) {
@@ -135,13 +142,22 @@ final class ServedHost implements Served {
         health.catchUpOn(timer);
     }
 
+    /** Runs {@code host(..)} once: at the start, or before if unknown files may be those of its log. */
+    private synchronized RaftHostBuilder givenBuilder() {
+        if (given == null) {
+            given = RaftHost.builder();
+            StoreSpec.Directory wanted = spec.stores().directory();
+            if (wanted != null) {
+                given.directory(wanted.path());
+            }
+            application.host().accept(given);
+        }
+        return given;
+    }
+
     /** The application's parts replace those of the server. */
     private RaftHostBuilder withStoresAndLimits() {
-        RaftHostBuilder builder = RaftHost.builder();
-        if (directory != null) {
-            builder.directory(directory.path());
-        }
-        application.host().accept(builder);
+        RaftHostBuilder builder = givenBuilder();
         spec.warningsAbout(builder).forEach(line -> LOG.warn("{}: {}", name(), line));
         if (!builder.givenParts().contains("log")) {
             builder.log(
@@ -224,6 +240,16 @@ final class ServedHost implements Served {
     @Override
     public CompletableFuture<HttpResponse> probe(String path) {
         return completedFuture(running().health().answer(path));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return running == null ? List.of() : host().risks();
+    }
+
+    @Override
+    public void addRiskSource(RiskSource source) {
+        host().addRiskSource(source);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Risk;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.routes.Announcements;
@@ -32,6 +33,7 @@ import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.server.ui.LivePage;
 import io.raftkit.server.ui.ServerNodes;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
@@ -70,8 +72,8 @@ final class ServedNode implements Served {
         ServerDirectory directory = directory();
         FormerMembers former = new FormerMembers(directory == null ? null : directory.removed());
         events = new NodeEvents(plan, former);
-        StateMachine machine = stateMachine(lone, directory);
         LogStore log = log(spec.stores(), directory);
+        StateMachine machine = stateMachine(lone, directory);
         SnapshotStore snapshots = snapshots(spec.stores(), directory);
         RaftNodeBuilder builder = lone.builder()
                 .stateMachine(machine)
@@ -137,14 +139,18 @@ final class ServedNode implements Served {
         return machine;
     }
 
-    private static LogStore log(StoreSpec stores, @Nullable ServerDirectory directory) {
-        if (stores.ownLog() != null) {
-            return stores.ownLog();
+    static LogStore log(StoreSpec stores, @Nullable ServerDirectory directory) {
+        if (directory == null) {
+            return Objects.requireNonNullElseGet(stores.ownLog(), MemoryLogStore::new);
         }
-        return directory == null ? new MemoryLogStore() : MapDbLogStore.open(directory.log(), stores.logOptions());
+        if (stores.ownLog() != null) {
+            return directory.binding().guard(stores.ownLog());
+        }
+        directory.binding().requireDefaultLog();
+        return directory.binding().guard(MapDbLogStore.open(directory.log(), stores.logOptions()));
     }
 
-    private static SnapshotStore snapshots(StoreSpec stores, @Nullable ServerDirectory directory) {
+    static SnapshotStore snapshots(StoreSpec stores, @Nullable ServerDirectory directory) {
         if (stores.ownSnapshots() != null) {
             return stores.ownSnapshots();
         }
@@ -213,6 +219,16 @@ final class ServedNode implements Served {
         }
         boolean holdsRestartUp = hasMetAll && health.cause() == NodeHealth.Cause.LOST_DATA;
         return !holdsRestartUp && Health.waitsForOthers(health, config.electionTimeout());
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return node.risks();
+    }
+
+    @Override
+    public void addRiskSource(RiskSource source) {
+        node.addRiskSource(source);
     }
 
     NodeEvents events() {

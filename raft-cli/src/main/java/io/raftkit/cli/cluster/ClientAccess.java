@@ -4,6 +4,7 @@ import io.raftkit.client.GroupClient;
 import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteAdministration;
 import io.raftkit.client.ServerReport;
+import io.raftkit.client.ServerVersions;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
@@ -15,6 +16,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /** Accesses a cluster through the client ports of any program that embeds RaftKit. */
 final class ClientAccess implements ClusterAccess {
     private static final int LEADER_SECONDS = 5;
+    private static final int FORMER_MEMBER_SECONDS = 2;
 
     private final List<Endpoint> listed;
     private final RaftClient client;
@@ -108,25 +111,37 @@ final class ClientAccess implements ClusterAccess {
         for (Endpoint server : known()) {
             answers.computeIfAbsent(server.id(), this::view);
         }
+        for (Endpoint server : listed) {
+            answers.computeIfAbsent(server.id(), this::viewIfForeign);
+        }
         Map<String, ServerView> views = new LinkedHashMap<>();
         configuration
                 .members()
                 .forEach(member -> views.put(member.id().value(), ServerView.silent("not named by --client")));
         answers.forEach((id, answer) -> {
             ServerView view = answer.join();
-            if (view.isRunning() || configuration.concerns(id)) { // otherwise a former member
+            boolean isFormer = !view.isRunning() && !configuration.concerns(id);
+            if (!isFormer || MixedClusters.clusterOf(view).isPresent()) {
                 views.put(id.value(), view);
             }
         });
         return views;
     }
 
+    /** A listed server that is no member counts only if it belongs to another cluster. It may be gone for good. */
+    private CompletableFuture<ServerView> viewIfForeign(NodeId id) {
+        ServerView former = ServerView.silent("no answer");
+        return view(id).thenApply(view -> view.isRunning() ? former : view)
+                .completeOnTimeout(former, FORMER_MEMBER_SECONDS, TimeUnit.SECONDS);
+    }
+
     private CompletableFuture<ServerView> view(NodeId id) {
-        return administration
-                .report(id)
-                .thenCombine(
-                        administration.versions(id).exceptionally(failure -> Optional.empty()),
-                        (report, versions) -> ServerView.of(report, versions.orElse(null)))
+        CompletableFuture<ServerReport> report = administration.report(id);
+        CompletableFuture<Optional<ServerVersions>> versions =
+                administration.versions(id).exceptionally(failure -> Optional.empty());
+        CompletableFuture<List<Risk>> risks = administration.risks(id);
+        return CompletableFuture.allOf(report, versions, risks)
+                .thenApply(all -> ServerView.of(report.join(), versions.join().orElse(null), risks.join()))
                 .exceptionally(failure -> ServerView.silent(
                         "no answer: " + FailureCode.cause(failure).getMessage()));
     }
@@ -144,6 +159,16 @@ final class ClientAccess implements ClusterAccess {
     @Override
     public boolean readmit(NodeId id) throws IOException {
         return isComplete(administration.readmit(id));
+    }
+
+    @Override
+    public boolean rebuildState(NodeId id) throws IOException {
+        return isComplete(administration.rebuildState(id));
+    }
+
+    @Override
+    public void acceptState(NodeId id) throws IOException {
+        get(administration.acceptState(id));
     }
 
     private static boolean isComplete(CompletableFuture<Long> change) throws IOException {

@@ -9,9 +9,12 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One group's view of a {@link SharedTransport}. An exception of the group's node fails only that node. */
-final class GroupTransport implements Transport {
+final class GroupTransport implements Transport, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransport.class);
 
     private final GroupId group;
@@ -125,6 +128,11 @@ final class GroupTransport implements Transport {
     }
 
     @Override
+    public Optional<Duration> redialTime() {
+        return shared.redialTime();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
     }
@@ -137,6 +145,11 @@ final class GroupTransport implements Transport {
     @Override
     public Optional<Instant> certificateExpiry() {
         return transport.certificateExpiry();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(transport);
     }
 
     /** Tells the other replicas, which then need not wait for an election timeout. The connections stay. */
@@ -175,6 +188,8 @@ final class GroupTransport implements Transport {
 
     void receive(NodeId from, Envelope envelope) {
         if (isOfOtherCluster(from, envelope.cluster())) {
+            boolean isGone = envelope.message() instanceof HostMessage.GroupGone;
+            deliver(node -> node.met(from, isGone ? ClusterId.NONE : envelope.cluster()));
             return;
         }
         if (envelope.message() instanceof HostMessage.GroupGone) {
@@ -232,6 +247,13 @@ final class GroupTransport implements Transport {
     private synchronized void forgetUnlessNamed(NodeId peer) {
         if (!isNamed(peer)) {
             peers = peers.stream().filter(other -> !other.equals(peer)).toList();
+        }
+    }
+
+    /** A host is connected. Only a replica without a cluster needs to know that. */
+    void called(NodeId host) {
+        if (cluster.equals(ClusterId.NONE)) {
+            deliver(node -> node.met(host, ClusterId.NONE));
         }
     }
 

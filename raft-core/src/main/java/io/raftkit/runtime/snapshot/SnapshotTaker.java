@@ -7,6 +7,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.Member;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.model.SnapshotProgress;
 import io.raftkit.runtime.limits.Permit;
 import io.raftkit.runtime.node.DiskPolicy;
 import io.raftkit.runtime.node.EventReporter;
@@ -17,6 +18,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.state.Durability;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.spi.StateMachine;
@@ -56,6 +58,7 @@ public final class SnapshotTaker {
     private final NodeLoops loops;
     private final NodeSettings settings;
     private final Inbox inbox;
+    private final StateTrust trust;
     private final Lifecycle lifecycle;
     private final EventReporter reporter;
     private final TrailingLog trailing;
@@ -105,6 +108,7 @@ public final class SnapshotTaker {
             NodeLoops loops,
             NodeSettings settings,
             Inbox inbox,
+            StateTrust trust,
             Lifecycle lifecycle,
             EventReporter reporter) {
         this.writer = writer;
@@ -117,6 +121,7 @@ public final class SnapshotTaker {
         this.loops = loops;
         this.settings = settings;
         this.inbox = inbox;
+        this.trust = trust;
         this.lifecycle = lifecycle;
         this.reporter = reporter;
         this.trailing = new TrailingLog(settings.config().trailingBytes());
@@ -150,6 +155,7 @@ public final class SnapshotTaker {
             }
         } catch (RuntimeException | Error e) {
             LOG.warn("{} could not start a snapshot, and continues without it", settings, e);
+            reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
         }
     }
 
@@ -206,8 +212,9 @@ public final class SnapshotTaker {
             next.add(answer);
             return;
         }
-        if (isReplacing) {
-            finish(new Result(null, new IllegalStateException("its state is being replaced")), List.of(answer));
+        String objection = isReplacing ? "its state is being replaced" : trust.objectionToSnapshot();
+        if (objection != null) {
+            finish(new Result(null, new IllegalStateException(objection)), List.of(answer));
             return;
         }
         Snapshot newest = last;
@@ -223,6 +230,7 @@ public final class SnapshotTaker {
             begin(metadata, trailing.beginsAfter(), List.of(answer));
         } catch (RuntimeException | Error e) {
             permit.release();
+            reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
             finish(new Result(null, e), List.of(answer));
         }
     }
@@ -251,6 +259,10 @@ public final class SnapshotTaker {
         if (isWriting) {
             return;
         }
+        if (trust.objectionToSnapshot() != null) {
+            deferredKeepAfter = -1;
+            return;
+        }
         if (!acquirePermit(metadata)) {
             deferredKeepAfter = Math.max(deferredKeepAfter, keepAfter);
             return;
@@ -260,6 +272,7 @@ public final class SnapshotTaker {
         } catch (RuntimeException | Error e) {
             permit.release();
             LOG.warn("{} could not start a snapshot, and continues without it", settings, e);
+            reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
         }
     }
 
@@ -314,6 +327,7 @@ public final class SnapshotTaker {
                             settings,
                             of.lastIncluded(),
                             e);
+                    reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, e);
                 }
             }
             permit.release(); // here, because the apply loop may be blocked
@@ -376,6 +390,10 @@ public final class SnapshotTaker {
         List<CompletableFuture<Snapshot>> answers = List.copyOf(next);
         next.clear();
         answers.forEach(answer -> take(metadata, answer));
+    }
+
+    public boolean isWriting() {
+        return isWriting;
     }
 
     /** The state is being replaced, until {@link #restored}. */

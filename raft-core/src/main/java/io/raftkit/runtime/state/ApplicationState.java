@@ -3,11 +3,15 @@ package io.raftkit.runtime.state;
 import io.raftkit.machines.Names;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The type of a wrapper, such as {@code StateMachines} or that of a {@code Protocol}, decides where the state is. It
  * counts as used if any state machine inside it is.
  */
-public final class ApplicationState {
+public final class ApplicationState implements RiskSource {
     private final StateMachine machine;
 
     /** Commits the state; null if that is on the heap. */
@@ -80,6 +84,19 @@ public final class ApplicationState {
         return machine;
     }
 
+    /** The named state machines, or else the only one. */
+    public List<StateMachine> parts() {
+        return named.isEmpty() ? List.of(machine) : named.get(0);
+    }
+
+    /** The layers that can list their rows. */
+    public List<StateRows> listingRows() {
+        return layers.stream()
+                .filter(StateRows.class::isInstance)
+                .map(StateRows.class::cast)
+                .toList();
+    }
+
     /** Tells whether the state machine understands addresses. */
     public Names names() {
         return names;
@@ -126,6 +143,15 @@ public final class ApplicationState {
         named.forEach(parts -> parts.resetUnlessInForce(applicationVersion));
     }
 
+    /**
+     * Lets later captures contain the named state machines that no command has reached.
+     *
+     * @return the application version in which all of them are in force
+     */
+    public int captureAllParts() {
+        return named.stream().mapToInt(Parts::captureAll).max().orElse(0);
+    }
+
     /** Notes that the state machine holds the state of a node from now on. */
     public void markUsed() {
         layers.forEach(UsedStateMachines::add);
@@ -134,5 +160,13 @@ public final class ApplicationState {
     /** Ends a {@link #claim} that succeeded. */
     public void release() {
         layers.forEach(UsedStateMachines::release);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return Stream.of(layers, named, List.of(names))
+                .flatMap(List::stream)
+                .flatMap(layer -> RiskSource.of(layer).stream())
+                .toList();
     }
 }

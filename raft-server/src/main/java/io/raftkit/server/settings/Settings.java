@@ -56,6 +56,8 @@ public final class Settings {
             "joins the running cluster of these members");
     public static final Setting<Suffrage> JOIN_AS =
             named(Setting.of("joinAs", Suffrage.class).orElse(Suffrage.LEARNER), "an observer never becomes a voter");
+    public static final Setting<Boolean> NEVER_BOOTSTRAP =
+            flag("neverBootstrap", "never begins an empty cluster; set it after the first start");
     public static final Setting<HostPort> ADDRESS =
             named(text("address").as(Addresses::parse), "host:port of a node that joins");
     public static final Setting<HostPort> LISTEN =
@@ -83,6 +85,8 @@ public final class Settings {
     public static final Setting<Duration> LINGER =
             named(Setting.of("linger", Duration.class), "how long a leader waits to fill a batch");
 
+    public static final Setting<Boolean> OUTVOTE_REPLICAS =
+            named(Setting.of("outvoteReplicas", Boolean.class), "=false only reports that this replica differs");
     public static final Setting<Boolean> IN_MEMORY = flag("inMemory", "a single node that stores nothing");
     public static final Setting<Boolean> FOREIGN_FILES =
             flag("foreignFiles", "allows other programs' files in a new directory");

@@ -10,6 +10,8 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.storage.mapdb.MapDbOptions;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,26 @@ public record StoreSpec(
         }
     }
 
+    /** The default stores of a directory. */
+    public static StoreSpec in(Path path) {
+        return new StoreSpec(
+                new Directory(path, false, "", ""), null, MapDbOptions.defaults(), null, SnapshotFiles.DEFAULTS);
+    }
+
+    /** See {@link ServerDirectory#openForImport(Path)}; null if there is no directory. */
+    public @Nullable ServerDirectory openForImport() {
+        Set<String> replaced = new HashSet<>();
+        if (ownLog != null) {
+            replaced.add("log");
+        }
+        if (ownSnapshots != null) {
+            replaced.add("snapshots");
+        }
+        return directory == null
+                ? null
+                : ServerDirectory.openForImport(directory.path(), directory.allowsForeignFiles(), replaced);
+    }
+
     static StoreSpec of(GivenSettings given, NodeId id) {
         LogStore log = given.orNull(Settings.LOG);
         SnapshotStore snapshots = given.orNull(Settings.SNAPSHOTS);
@@ -81,7 +103,8 @@ public record StoreSpec(
     private static Directory directory(GivenSettings given, Path path) {
         return new Directory(
                 path,
-                given.get(Settings.FOREIGN_FILES),
+                // The files of the application's stores may have any names.
+                given.get(Settings.FOREIGN_FILES) || given.has(Settings.LOG) || given.has(Settings.SNAPSHOTS),
                 given.get(Settings.APPLICATION_NAME),
                 given.get(Settings.FORMER_MACHINE));
     }

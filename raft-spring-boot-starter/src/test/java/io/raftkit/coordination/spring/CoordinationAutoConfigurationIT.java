@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.Held;
+import io.raftkit.model.Risk;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,6 +37,7 @@ class CoordinationAutoConfigurationIT {
         return application.withPropertyValues(
                 "raftkit.coordination.id=n1",
                 "raftkit.coordination.members=n1=127.0.0.1:" + LoopbackPorts.next(),
+                "raftkit.coordination.settings.max-reconnect-delay=50ms",
                 "raftkit.coordination.directory=" + directory);
     }
 
@@ -50,6 +52,12 @@ class CoordinationAutoConfigurationIT {
                 assertThat(lock.token()).isPositive();
             }
             assertThat(health(context)).isEqualTo(Health.up().build());
+            context.getBean(Coordination.class)
+                    .server()
+                    .node()
+                    .addRiskSource(() -> List.of(new Risk(Risk.Kind.DAMAGE, "a file")));
+            assertThat(health(context))
+                    .isEqualTo(Health.up().withDetail("risk.damage", "a file").build());
         });
     }
 

@@ -1,15 +1,20 @@
 package io.raftkit.storage.mapdb;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.StateRows;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.List;
+import java.util.function.BiConsumer;
 
 /**
  * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries, and
  * extend {@link #restore}, after which they must get their collections again.
  */
-public abstract class MapDbStateMachine implements DurableStateMachine, AutoCloseable {
+public abstract class MapDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, RiskSource {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -20,6 +25,11 @@ public abstract class MapDbStateMachine implements DurableStateMachine, AutoClos
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public boolean listRows(BiConsumer<Bytes, Bytes> rows) {
+        return CollectionRows.list(state.db(), rows);
     }
 
     @Override
@@ -50,6 +60,11 @@ public abstract class MapDbStateMachine implements DurableStateMachine, AutoClos
     @Override
     public void restore(InputStream source) throws IOException {
         state.restore(source);
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(state);
     }
 
     @Override

@@ -5,16 +5,19 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Transport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** Any transport, which drops messages while either end is isolated, and all of them after {@link #cut}. */
-final class CuttableTransport implements Transport {
+final class CuttableTransport implements Transport, RiskSource {
     private final NodeId self;
     private final Transport transport;
     private final Set<NodeId> isolated;
@@ -95,8 +98,18 @@ final class CuttableTransport implements Transport {
     }
 
     @Override
+    public Optional<Duration> redialTime() {
+        return transport.redialTime();
+    }
+
+    @Override
     public int maxPayloadBytes() {
         return transport.maxPayloadBytes();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(transport);
     }
 
     @Override
@@ -116,6 +129,13 @@ final class CuttableTransport implements Transport {
         public void receive(NodeId from, Envelope envelope) {
             if (reaches(from)) {
                 receiver.receive(from, envelope);
+            }
+        }
+
+        @Override
+        public void met(NodeId peer, ClusterId cluster) {
+            if (reaches(peer)) {
+                receiver.met(peer, cluster);
             }
         }
 
