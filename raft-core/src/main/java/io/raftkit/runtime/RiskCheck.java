@@ -8,18 +8,16 @@ import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The one place that lists the risks of a node, as {@link HealthCheck} names the causes that stop its service. */
 @NodeScope
 final class RiskCheck {
 
-    private final StateTrust trust;
+    private final DamageWatch damage;
     private final NodePorts ports;
     private final ReplicaComparison comparison;
     private final NodeSettings settings;
@@ -35,7 +33,7 @@ final class RiskCheck {
             EarlyParts early,
             MemberRisks members,
             Gauges gauges,
-            StateTrust trust,
+            DamageWatch damage,
             NodePorts ports,
             ReplicaComparison comparison,
             OtherClusters otherClusters) {
@@ -44,7 +42,7 @@ final class RiskCheck {
         this.early = early;
         this.members = members;
         this.gauges = gauges;
-        this.trust = trust;
+        this.damage = damage;
         this.ports = ports;
         this.comparison = comparison;
     }
@@ -55,7 +53,7 @@ final class RiskCheck {
         otherClusters.risk().ifPresent(risks::add);
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
-        Optional.ofNullable(trust.damage()).ifPresent(damage -> risks.add(new Risk(Risk.Kind.DAMAGE, damage)));
+        risks.addAll(damage.risks());
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }

@@ -12,13 +12,15 @@ import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /** An open replica of a {@link SharedStore}: a queue and an overlay of its own, and no task. */
-final class SharedView implements LogStore, RiskSource {
+final class SharedView implements LogStore, RiskSource, Verifiable {
     final GroupId group;
     final WriteQueue queue;
     final GuardedLog log;
@@ -30,9 +32,11 @@ final class SharedView implements LogStore, RiskSource {
     long reportedUsable = -1;
 
     private final SharedStore store;
+    private final Verifier verifier;
 
     SharedView(SharedStore store, GroupId group, BlockingLog replica, DeferredCallbacks callbacks) {
         this.store = store;
+        this.verifier = store.verifierOf(this);
         this.group = group;
         this.queue = new WriteQueue(callbacks);
         this.log = new GuardedLog(replica, queue);
@@ -52,6 +56,11 @@ final class SharedView implements LogStore, RiskSource {
                     ? refused
                     : new StorageException("the log of group " + group + " cannot be opened: " + e, e);
         }
+    }
+
+    @Override
+    public Verifier verifier() {
+        return verifier;
     }
 
     /** The listener of the node; only after {@link #recover}. */

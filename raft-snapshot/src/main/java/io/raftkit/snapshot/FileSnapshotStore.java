@@ -6,29 +6,30 @@ import static java.nio.file.StandardOpenOption.READ;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
-import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>A snapshot is written to a temporary file, synced and renamed, and the directory is synced; only then are older
  * snapshots deleted. A crash at any time leaves the earlier snapshots, with or without the new one. An incomplete file,
  * or one with a wrong checksum, is never served: {@link #latest} skips it with a warning, and a stream that finds
- * damage fails before it returns a wrong byte.
+ * damage fails before it returns a wrong byte. A node then takes a new one, and the file moves to {@code damaged-N}.
  *
  * <p>A snapshot from another server is received into {@code snapshot-<index>-<term>.raft.part}. This file survives
  * crashes, and complete chunks in it are not requested again.
@@ -54,7 +55,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node locks its directory. Only one store may use it at a time; other files in it are ignored. Memory use is
  * about 1/5000 of the size of the state. Thread-safe.
  */
-public final class FileSnapshotStore implements SnapshotStore {
+public final class FileSnapshotStore implements SnapshotStore, Verifiable {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
     private static final int KEPT = 2;
 
@@ -67,7 +68,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     /** Open writers and streams. */
     private final Set<AutoCloseable> inUse = ConcurrentHashMap.newKeySet();
 
-    private final Set<Path> damaged = ConcurrentHashMap.newKeySet();
+    private final DamagedSnapshots damaged;
 
     /** Verified files, because leaders ask for the latest snapshot often. */
     private final Map<Path, Inspected> inspected = new HashMap<>();
@@ -102,6 +103,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         this.files = files;
         this.isOfReplica = isOfReplica;
         this.claim = new DirectoryClaim(files, !isOfReplica);
+        this.damaged = new DamagedSnapshots(this, files);
         this.keep = keep;
         this.codec = codec;
     }
@@ -138,6 +140,11 @@ public final class FileSnapshotStore implements SnapshotStore {
         return new FileSnapshotStore(files, keep, codec, true);
     }
 
+    @Override
+    public Verifier verifier() {
+        return damaged;
+    }
+
     private boolean isUnused() {
         return isOfReplica && files.isMissing();
     }
@@ -160,7 +167,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     @Override
     public synchronized Incarnation incarnationOf(Snapshot snapshot) throws IOException {
         Path file = files.of(snapshot.lastIncluded());
-        try (FileChannel channel = openToRead(file, snapshot.lastIncluded())) {
+        try (FileChannel channel = files.openToRead(snapshot.lastIncluded())) {
             return SnapshotHeader.read(channel, file).incarnation();
         }
     }
@@ -268,7 +275,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     @Override
     public synchronized InputStream open(Snapshot snapshot, long offset) throws IOException {
         Path file = files.of(snapshot.lastIncluded());
-        FileChannel channel = openToRead(file, snapshot.lastIncluded());
+        FileChannel channel = files.openToRead(snapshot.lastIncluded());
         try {
             SnapshotFormat.Contents contents = SnapshotFormat.read(channel, file);
             if (!contents.snapshot().equals(snapshot)) {
@@ -325,15 +332,8 @@ public final class FileSnapshotStore implements SnapshotStore {
             files.syncAgain();
             isSynced = true;
         }
+        damaged.requireNewest(inspected.keySet());
         deleteUnusedLinks();
-    }
-
-    private static FileChannel openToRead(Path file, LogId lastIncluded) throws IOException {
-        try {
-            return FileChannel.open(file, READ);
-        } catch (NoSuchFileException e) {
-            throw new IOException("the snapshot at " + lastIncluded + " is gone: there is no " + file, e);
-        }
     }
 
     /** The snapshot in {@code file}; empty if it is damaged. */
@@ -355,30 +355,21 @@ public final class FileSnapshotStore implements SnapshotStore {
             inspected.put(file, new Inspected(now.size(), now.lastModifiedTime(), snapshot, linked));
             return Optional.of(snapshot);
         } catch (DamagedSnapshotException e) {
-            ignore(file, e);
+            damaged.add(file, e);
             return Optional.empty();
         }
     }
 
-    private void ignore(Path file, DamagedSnapshotException damage) {
-        if (damaged.add(file)) {
-            LOG.warn("Ignoring a snapshot: {}", damage.getMessage());
-        }
-    }
-
     private Set<Path> temporaryInUse() {
-        Set<Path> paths = new HashSet<>();
-        for (AutoCloseable each : inUse) {
-            if (each instanceof SnapshotFileWriter writer) {
-                paths.add(writer.path());
-            }
-        }
-        return paths;
+        return inUse.stream()
+                .flatMap(each -> each instanceof SnapshotFileWriter writer ? Stream.of(writer.path()) : Stream.empty())
+                .collect(Collectors.toSet());
     }
 
     private synchronized void publish(Path temporary, Snapshot snapshot) throws IOException {
         Path file = files.of(snapshot.lastIncluded());
         claim.renew();
+        List<Path> keptAside = damaged.keepAllAside();
         boolean wasSynced = isSynced;
         isSynced = false;
         rename(temporary, file);
@@ -387,6 +378,7 @@ public final class FileSnapshotStore implements SnapshotStore {
         files.sync();
         isSynced = wasSynced;
         justReceived = temporary.equals(files.partial(snapshot.lastIncluded())) ? snapshot : null;
+        keptAside.stream().filter(damaged::contains).forEach(this::delete);
         deleteOlder();
         deleteUnusedLinks();
     }
@@ -417,11 +409,14 @@ public final class FileSnapshotStore implements SnapshotStore {
         int keptDamaged = 0;
         try {
             for (Path file : files.newestFirst()) {
+                if (damaged.isWatched() && damaged.contains(file)) {
+                    continue; // found just now: the next snapshot sets it aside
+                }
                 if (kept == keep) {
                     delete(file);
                 } else if (intact(file).isPresent()) {
                     kept++;
-                } else if (++keptDamaged > keep) {
+                } else if (++keptDamaged > keep && !damaged.isWatched()) {
                     delete(file);
                 }
             }
@@ -470,7 +465,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private final class InputListener implements StateInput.Listener {
         @Override
         public void damaged(Path file, DamagedSnapshotException damage) {
-            ignore(file, damage);
+            damaged.add(file, damage);
         }
 
         @Override
@@ -484,6 +479,7 @@ public final class FileSnapshotStore implements SnapshotStore {
     private final class FileCompletion implements SnapshotFileWriter.Completion {
         @Override
         public void publish(Path file, Snapshot snapshot) throws IOException {
+            damaged.verifyReplacement(file);
             FileSnapshotStore.this.publish(file, snapshot);
         }
 

@@ -77,6 +77,10 @@ final class SnapshotFiles {
         }
     }
 
+    Path directory() {
+        return directory;
+    }
+
     boolean isMissing() {
         return Files.notExists(directory);
     }
@@ -125,6 +129,14 @@ final class SnapshotFiles {
     /** The file of the snapshot at {@code lastIncluded}. */
     Path of(LogId lastIncluded) {
         return directory.resolve(name(lastIncluded));
+    }
+
+    FileChannel openToRead(LogId lastIncluded) throws IOException {
+        try {
+            return FileChannel.open(of(lastIncluded), READ);
+        } catch (NoSuchFileException e) {
+            throw new IOException("the snapshot at " + lastIncluded + " is gone: there is no " + of(lastIncluded), e);
+        }
     }
 
     /** The temporary file in which the snapshot at {@code lastIncluded} is written. */

@@ -5,6 +5,8 @@ import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateRows;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -14,7 +16,8 @@ import java.util.function.BiConsumer;
  * A state machine that keeps its state in a {@link MapDbState}. Subclasses apply commands and answer queries, and
  * extend {@link #restore}, after which they must get their collections again.
  */
-public abstract class MapDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, RiskSource {
+public abstract class MapDbStateMachine
+        implements DurableStateMachine, StateRows, AutoCloseable, RiskSource, Verifiable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -25,6 +28,11 @@ public abstract class MapDbStateMachine implements DurableStateMachine, StateRow
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.StateRows;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import io.raftkit.typed.DurableTypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +23,7 @@ import java.util.function.BiConsumer;
  * @param <R> the results of both
  */
 public abstract class MapDbTypedStateMachine<C, Q, R>
-        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, RiskSource {
+        implements DurableTypedStateMachine<C, Q, R>, StateRows, AutoCloseable, RiskSource, Verifiable {
     private final MapDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -32,6 +34,11 @@ public abstract class MapDbTypedStateMachine<C, Q, R>
     /** The collections. */
     protected final MapDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

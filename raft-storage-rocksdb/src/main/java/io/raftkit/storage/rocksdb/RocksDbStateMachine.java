@@ -5,6 +5,8 @@ import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateRows;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -15,7 +17,8 @@ import java.util.function.BiConsumer;
  * A state machine that keeps its state in a {@link RocksDbState}. Subclasses apply commands and answer queries.
  * Close it after the node.
  */
-public abstract class RocksDbStateMachine implements DurableStateMachine, StateRows, AutoCloseable, RiskSource {
+public abstract class RocksDbStateMachine
+        implements DurableStateMachine, StateRows, AutoCloseable, RiskSource, Verifiable {
     private final RocksDbState state;
 
     /** Closes {@code state} when this is closed. */
@@ -26,6 +29,11 @@ public abstract class RocksDbStateMachine implements DurableStateMachine, StateR
     /** The column families. */
     protected final RocksDbState state() {
         return state;
+    }
+
+    @Override
+    public Verifier verifier() {
+        return state.verifier();
     }
 
     @Override

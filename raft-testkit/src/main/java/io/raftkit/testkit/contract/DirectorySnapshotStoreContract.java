@@ -6,6 +6,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.Verifiable;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,6 +90,13 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
     @Override
     protected final SnapshotStore open() throws IOException {
         return open(place("snapshots"));
+    }
+
+    @Override
+    List<String> gapsOfContract() {
+        return worksOnAnyFileSystem()
+                ? List.of(KILLS, HUGE_STATES)
+                : List.of(KILLS, "syncs, power failures and full disks: the store needs real files", HUGE_STATES);
     }
 
     @Test
@@ -257,6 +265,15 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
         CLEANS_UP.check(
                 files.size() <= usual,
                 "Expected at most " + usual + " files after a crash and another snapshot, found " + files);
+
+        if (kept() < SnapshotLeaks.MAX_ROUNDS) {
+            var gauge = new SnapshotLeaks.Gauge(() -> countFiles(left), "files", 0);
+            new SnapshotLeaks(() -> claimed(open(left)), gauge, 70_000).checkWhileOpen();
+        }
+    }
+
+    private static long countFiles(Path directory) throws IOException {
+        return DirectoryImage.of(directory).files().size();
     }
 
     @Test
@@ -303,6 +320,9 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
                     Path victim = place("damaged");
                     whole.with(file.getKey(), damaged).writeTo(victim);
                     checkDamageDetected(file.getKey() + ": " + what + " " + at, victim, taken);
+                    if (opened instanceof Verifiable) {
+                        checkDamageVerified(victim, taken);
+                    }
                 }
             }
         }
@@ -315,6 +335,17 @@ public abstract class DirectorySnapshotStoreContract extends SnapshotStoreContra
             return false;
         } catch (IOException | StorageException refused) {
             return true;
+        }
+    }
+
+    /** Opens the store anew, so that no read has found the damage before. */
+    private void checkDamageVerified(Path directory, List<ExpectedSnapshot> taken) {
+        try (SnapshotStore store = open(directory)) {
+            if (!isRefused(store)) {
+                Verification.checkDamaged(store, taken);
+            }
+        } catch (IOException refused) {
+            // The damage was detected.
         }
     }
 

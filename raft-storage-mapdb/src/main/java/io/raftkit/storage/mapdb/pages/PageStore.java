@@ -1,5 +1,6 @@
 package io.raftkit.storage.mapdb.pages;
 
+import io.raftkit.damage.StateDamage;
 import io.raftkit.error.StorageException;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
@@ -40,7 +41,8 @@ public final class PageStore implements PageSource, Closeable {
     private final Path directory;
     private final int cachedPages;
     private final int pagesPerCommit;
-    private PageFile file;
+    private final StateDamage damage;
+    private volatile PageFile file;
     private DataFile journal;
     private PageCache cache;
 
@@ -72,8 +74,9 @@ public final class PageStore implements PageSource, Closeable {
         this.cachedPages = (int) (cacheBytes / PAGE_BYTES);
         this.cache = new PageCache(cachedPages);
         this.pagesPerCommit = (int) (commitBytes / PAGE_BYTES);
-        PreviousPages.recover(directory);
-        this.file = new PageFile(directory);
+        this.damage = new StateDamage(directory);
+        this.isIncomplete = PreviousPages.open(directory, damage);
+        this.file = new PageFile(directory, damage);
         this.journal = new DataFile(directory.resolve(Journal.NAME));
     }
 
@@ -93,7 +96,7 @@ public final class PageStore implements PageSource, Closeable {
             store = new PageStore(directory, lock, cacheBytes, commitBytes);
             FrozenPages.deleteRemains(directory);
             DurableFiles.syncDirectory(directory);
-            Journal.recover(store.journal, store.file);
+            Journal.recover(store.journal, store.file, store.damage);
             return store;
         } catch (IOException | RuntimeException e) {
             try (lock) {
@@ -119,7 +122,7 @@ public final class PageStore implements PageSource, Closeable {
             closeFiles();
             PreviousPages.setAside(directory, isIncomplete);
             isIncomplete = true;
-            file = new PageFile(directory);
+            file = new PageFile(directory, damage);
             journal = new DataFile(directory.resolve(Journal.NAME));
             DurableFiles.syncDirectory(directory);
         } catch (IOException e) {
@@ -128,6 +131,18 @@ public final class PageStore implements PageSource, Closeable {
         cache = new PageCache(cachedPages);
         changed = new ArrayList<>();
         unspilled = 0;
+    }
+
+    public StateDamage damage() {
+        return damage;
+    }
+
+    PageFile file() {
+        return file;
+    }
+
+    synchronized boolean isCommitting() {
+        return committing != null;
     }
 
     /** Whether there is no commit. */
@@ -250,23 +265,8 @@ public final class PageStore implements PageSource, Closeable {
             if (committing.isFirst()) {
                 committing.writeQuietly();
             } else {
-                awaitEnd(committing);
+                committing.awaitEnd();
             }
-        }
-    }
-
-    /** Waits until another thread has written a commit. An interrupt does not end the wait. */
-    private synchronized void awaitEnd(PendingCommit commit) {
-        boolean isInterrupted = false;
-        while (!commit.hasEnded) {
-            try {
-                wait();
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -288,75 +288,14 @@ public final class PageStore implements PageSource, Closeable {
                 cache.drop(page);
             }
         }
-        committing = new PendingCommit(pages, spills, end);
+        committing = new PendingCommit(this, pages, spills, end);
         changed = new ArrayList<>();
         unspilled = 0;
         spills = new Spills(directory, ++nextCommit);
         return committing;
     }
 
-    /** Is written by the thread that finishes it, or by one that needs space for further changes. */
-    private final class PendingCommit implements Commit {
-        private final List<Page> pages;
-        private final Spills spills;
-        private final long end;
-        private boolean hasBegun;
-        private boolean hasEnded;
-        private volatile @Nullable IOException failure;
-
-        PendingCommit(List<Page> pages, Spills spills, long end) {
-            this.pages = pages;
-            this.spills = spills;
-            this.end = end;
-        }
-
-        /** Whether the caller is the first, and has to write the commit. */
-        private boolean isFirst() {
-            synchronized (PageStore.this) {
-                boolean isFirst = !hasBegun;
-                hasBegun = true;
-                return isFirst;
-            }
-        }
-
-        /** Writes it on a thread that does not report the outcome. */
-        private void writeQuietly() {
-            try {
-                write();
-            } catch (IOException e) {
-                LOG.debug("a commit has failed, which finish() reports", e);
-            }
-        }
-
-        private void write() throws IOException {
-            try {
-                PageStore.this.write(pages, end);
-            } catch (IOException e) {
-                failure = e;
-                throw e;
-            } finally {
-                synchronized (PageStore.this) {
-                    hasEnded = true;
-                    PageStore.this.notifyAll();
-                }
-            }
-        }
-
-        @Override
-        public void finish() throws IOException {
-            if (isFirst()) {
-                write();
-                return;
-            }
-            awaitEnd(this);
-            requireIntact();
-            if (failure != null) {
-                throw failure;
-            }
-        }
-    }
-
-    private synchronized void requireIntact() {
+    synchronized void requireIntact() {
         StorageException cause = failure == null ? file.damage() : failure;
         if (cause != null) {
             throw new StorageException(
@@ -364,7 +303,7 @@ public final class PageStore implements PageSource, Closeable {
         }
     }
 
-    private void write(List<Page> pages, long end) throws IOException {
+    void write(List<Page> pages, long end) throws IOException {
         synchronized (this) { // freeze() may read the list meanwhile
             pages.sort(Comparator.comparingLong(page -> page.number));
         }
@@ -385,7 +324,7 @@ public final class PageStore implements PageSource, Closeable {
             file.replace(pages);
             Journal.clear(journal);
             if (isIncomplete) {
-                PreviousPages.complete(directory);
+                PreviousPages.complete(directory, damage);
                 isIncomplete = false;
             }
         } catch (IOException e) {
@@ -490,6 +429,10 @@ public final class PageStore implements PageSource, Closeable {
         failure = new StorageException("it is closed");
         try (lock) {
             closeFiles();
+            if (isIncomplete && damage.damage().isPresent()) {
+                isIncomplete = false;
+                PreviousPages.recover(directory); // the operator finds the files under their names
+            }
         }
     }
 }
