@@ -42,6 +42,7 @@ public final class ReplicatedState {
     private final Consumer<Bytes> publisher;
     private final @Nullable StateOwner owner;
     private SessionTable sessions = new SessionTable();
+    private Bytes resumedLogSizes = Bytes.EMPTY;
 
     /** A state that belongs to no node, and is not compared with that of other members. */
     public ReplicatedState(ApplicationState application, EventFeed events) {
@@ -164,7 +165,19 @@ public final class ReplicatedState {
 
     /** The position that a durable state machine must commit together with the state. */
     public Bytes position(SnapshotMetadata metadata) {
-        return new StatePosition(metadata, sessions, owner == null ? null : owner.with(first)).encode();
+        return position(metadata, Bytes.EMPTY);
+    }
+
+    /** A position with the sizes of the log up to it. */
+    public Bytes position(SnapshotMetadata metadata, Bytes logSizes) {
+        return new StatePosition(metadata, sessions, owner == null ? null : owner.with(first), logSizes).encode();
+    }
+
+    /** The sizes in the position that {@link #resume} has found; empty from the second call on. */
+    public Bytes takeLogSizes() {
+        Bytes sizes = resumedLogSizes;
+        resumedLogSizes = Bytes.EMPTY;
+        return sizes;
     }
 
     /** Continues with the state on disk, if that is the one after {@code last}. */
@@ -174,6 +187,7 @@ public final class ReplicatedState {
             return false;
         }
         sessions = stored.sessions();
+        resumedLogSizes = stored.logSizes();
         return true;
     }
 
