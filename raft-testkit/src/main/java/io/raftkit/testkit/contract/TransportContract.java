@@ -132,7 +132,9 @@ public abstract class TransportContract extends RunnerCheck {
 
     @Override
     List<String> gapsOfContract() {
-        return List.of("slow or lossy networks, encryption and authentication");
+        return List.of(
+                "slow or lossy networks, encryption and authentication",
+                "redialTime() and Receiver.met(), by which a node notices another cluster");
     }
 
     @AfterEach

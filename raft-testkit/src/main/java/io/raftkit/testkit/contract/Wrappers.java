@@ -8,6 +8,7 @@ import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Transport;
 import io.raftkit.spi.Verifiable;
 import java.lang.reflect.Field;
@@ -47,7 +48,8 @@ public final class Wrappers {
             StateMachine.class,
             DurableStateMachine.class);
 
-    private static final List<Class<?>> OPTIONAL_INTERFACES = List.of(RiskSource.class, Verifiable.class);
+    private static final List<Class<?>> OPTIONAL_INTERFACES =
+            List.of(RiskSource.class, StateRows.class, Verifiable.class);
 
     private record Wrapping(Object outer, Object inner, Class<?> port) {
         Stream<String> dropped() {
