@@ -2,8 +2,6 @@ package io.raftkit.system.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.Consistency;
-import io.raftkit.RaftNode;
 import io.raftkit.Session;
 import io.raftkit.client.RaftClient;
 import io.raftkit.examples.demo.FreePorts;
@@ -36,6 +34,7 @@ class ChangingStoresIT {
     private static final int SIZE = 3;
 
     private final RaftServer[] running = new RaftServer[SIZE];
+    private final Scores[] states = new Scores[SIZE];
     private final AtomicInteger acknowledged = new AtomicInteger(ROWS);
     private final AtomicBoolean isWriting = new AtomicBoolean(true);
     private List<String> clientPorts = List.of();
@@ -91,7 +90,10 @@ class ChangingStoresIT {
     private RaftServerBuilder builder(Servers servers, int server, boolean isOnSqlite) {
         return (isOnSqlite ? servers.onSqlite(server) : servers.builder(server))
                 .clients(clientPorts.get(server))
-                .stateOnDisk(Scores::new);
+                .stateOnDisk(directory -> {
+                    states[server] = new Scores(directory);
+                    return states[server];
+                });
     }
 
     private void restoreAll(Servers servers, Path file, boolean isOnSqlite) throws IOException {
@@ -114,23 +116,19 @@ class ChangingStoresIT {
         }
     }
 
+    /** Reads the states directly, once their nodes have caught up and stopped. */
     private void findAllRows() {
         for (RaftServer server : running) {
-            RaftNode node = server.node();
-            Consistency complete = Consistency.atLeast(node.readIndex().join());
-            for (int first = 0; first < acknowledged.get(); first += 1000) {
-                List<Integer> rows = IntStream.range(first, Math.min(first + 1000, acknowledged.get()))
-                        .boxed()
-                        .toList();
-                List<CompletableFuture<Bytes>> answers = rows.stream()
-                        .map(row -> node.query(Bytes.utf8("row" + row), complete))
-                        .toList();
-                assertThat(answers.stream()
-                                .map(answer -> Integer.parseInt(answer.join().toUtf8()) - 1)
-                                .toList())
-                        .isEqualTo(rows);
-            }
-            assertThat(node.gauges().differences()).isEmpty();
+            assertThat(Servers.read(server.node(), "row0")).isEqualTo("1");
+            assertThat(server.node().gauges().differences()).isEmpty();
+        }
+        Stream.of(running).forEach(server -> server.node().close());
+        for (Scores state : states) {
+            IntStream wrong = IntStream.range(0, acknowledged.get())
+                    .filter(row -> Integer.parseInt(
+                                    state.query(Bytes.utf8("row" + row)).toUtf8())
+                            != row + 1);
+            assertThat(wrong).isEmpty();
         }
     }
 }
