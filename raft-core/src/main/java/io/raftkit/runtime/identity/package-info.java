@@ -1,4 +1,4 @@
-/** Which log belongs to a node, also after that log has moved to another store. */
+/** Internal: which log belongs to a node, also after that log has moved to another store. */
 @NullMarked
 package io.raftkit.runtime.identity;
 
