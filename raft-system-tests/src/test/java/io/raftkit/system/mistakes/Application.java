@@ -1,6 +1,7 @@
 package io.raftkit.system.mistakes;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.server.Backups;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.spi.DurableStateMachine.Commit;
 import io.raftkit.spi.StateMachine;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -91,7 +93,7 @@ final class Application {
     }
 
     /** A state on the heap ignores the directory. */
-    StateMachine open(Path directory) {
+    private StateMachine open(Path directory) {
         return switch (state) {
             case HEAP -> new OnHeap();
             case MAPDB -> new InMapDb(MapDbState.open(directory, 1 << 20));
@@ -234,6 +236,21 @@ final class Application {
         @Override
         public long sizeBytes() {
             return 0;
+        }
+    }
+
+    /** Makes a backup of a state machine that was filled outside any node. */
+    void importRows(Set<String> keys, Path directory, Path file) throws IOException {
+        StateMachine machine = open(directory);
+        try {
+            keys.forEach(key -> machine.apply(new StateMachine.ApplyContext(1, 1, 0), Bytes.utf8(key)));
+            Backups.create(machine, file, (done, total) -> {});
+        } finally {
+            if (machine instanceof MapDbStateMachine inMapDb) {
+                inMapDb.close();
+            } else if (machine instanceof RocksDbStateMachine inRocksDb) {
+                inRocksDb.close();
+            }
         }
     }
 }

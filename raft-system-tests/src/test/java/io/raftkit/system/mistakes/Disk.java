@@ -52,6 +52,34 @@ final class Disk {
         changed(part);
     }
 
+    /** Leaves no data at the path, as if the disk were not mounted. */
+    void unmount(Path aside) throws IOException {
+        if (!Files.exists(aside)) {
+            move(path, aside);
+        }
+        empty();
+    }
+
+    /** Puts another directory in the place of this one, if it exists. */
+    void mount(Path other) throws IOException {
+        if (Files.exists(other)) {
+            ServerDirectory.delete(path);
+            move(other, path);
+        }
+    }
+
+    /** Deletes the damaged files that the server has set aside. Returns whether there were any. */
+    boolean clearDamaged() throws IOException {
+        List<Path> aside = files("").stream()
+                .map(Path::getParent)
+                .filter(directory -> directory.getFileName().toString().startsWith("damaged-"))
+                .toList();
+        for (Path directory : aside) {
+            ServerDirectory.delete(directory);
+        }
+        return !aside.isEmpty();
+    }
+
     void swap(String part, Disk other) throws IOException {
         Path between = path.resolveSibling("swapped");
         move(path.resolve(part), between);
@@ -67,7 +95,7 @@ final class Disk {
         wasEmptied |= isEmpty;
     }
 
-    static void move(Path from, Path to) throws IOException {
+    private static void move(Path from, Path to) throws IOException {
         if (Files.exists(from)) {
             Files.createDirectories(to.getParent());
             Files.move(from, to);
@@ -86,10 +114,11 @@ final class Disk {
         }
     }
 
-    /** Flips a bit in some file, cuts it short or deletes it. Returns what was done. */
+    /** Flips a bit in some file, cuts it short or deletes it. Returns what was done. Spares SQLite, which has no checksums. */
     String damage(Dice dice) throws IOException {
         List<Path> inPart = files(dice.oneOf(PARTS));
-        List<Path> files = inPart.isEmpty() ? files("") : inPart;
+        List<Path> files = (inPart.isEmpty() ? files("") : inPart)
+                .stream().filter(file -> !file.toString().endsWith(".db")).toList();
         if (files.isEmpty()) {
             return "there is no file";
         }

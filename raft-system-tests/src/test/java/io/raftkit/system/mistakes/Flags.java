@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** The settings by which a server finds its cluster: {@code join}, or else {@code members}. */
-record Flags(boolean joins, List<Server> listed) {
+record Flags(boolean joins, List<Server> listed, boolean neverBootstraps) {
     static Flags members(List<Server> all) {
-        return new Flags(false, List.copyOf(all));
+        return new Flags(false, List.copyOf(all), false);
     }
 
     static Flags alone(Server server) {
@@ -16,7 +16,15 @@ record Flags(boolean joins, List<Server> listed) {
     }
 
     static Flags join(List<Server> others) {
-        return new Flags(true, List.copyOf(others));
+        return new Flags(true, List.copyOf(others), false);
+    }
+
+    Flags neverBootstrap() {
+        return new Flags(joins, listed, true);
+    }
+
+    boolean mayBootstrap() {
+        return !joins && !neverBootstraps;
     }
 
     String endpoints() {
@@ -24,11 +32,12 @@ record Flags(boolean joins, List<Server> listed) {
     }
 
     RaftServerBuilder addTo(RaftServerBuilder server, Endpoint self) {
+        server.set("neverBootstrap", String.valueOf(neverBootstraps));
         return joins ? server.address(self.address()).set("join", endpoints()) : server.set("members", endpoints());
     }
 
     @Override
     public String toString() {
-        return (joins ? "--join " : "--members ") + listed;
+        return (joins ? "--join " : "--members ") + listed + (neverBootstraps ? " --never-bootstrap" : "");
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkit.system.mistakes;
 
+import io.raftkit.model.Risk;
 import io.raftkit.snapshot.SnapshotArchive;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +83,59 @@ final class Maintenance {
                         Disk.flip(newest.get(), Files.size(newest.get()) * 3 / 4);
                     }
                 });
-        plan.start(server).awaitVote(server).judge();
+        plan.start(server)
+                .awaitVote(server)
+                .event(
+                        "%s must name the damage",
+                        server, each -> operator.await(each + " names the damage", () -> each.names(Risk.Kind.DAMAGE)));
+        plan.takeSnapshot(server)
+                .stop(server)
+                .action(
+                        "delete the damaged files of %s",
+                        server, each -> {
+                            if (!each.disk().clearDamaged()) {
+                                operator.refused(each + " has set nothing aside");
+                            }
+                        });
+        plan.start(server);
+    }
+
+    /** All machines start before their disks are mounted. */
+    static void missingMounts(Plan plan, Operator operator) {
+        Path aside = operator.site().newPath("unmounted");
+        plan.members()
+                .forEach(server -> plan.event(
+                        "%s stops, and loses its mount",
+                        server, each -> {
+                            each.stop();
+                            each.disk().unmount(aside.resolve(each.toString()));
+                        }));
+        plan.members().forEach(plan::startWithAll);
+        plan.judge();
+        for (Server server : plan.members()) {
+            plan.action(
+                    "stop %s, and mount its disk",
+                    server, each -> {
+                        each.stop();
+                        each.disk().mount(aside.resolve(each.toString()));
+                    });
+            plan.start(server);
+        }
+    }
+
+    static void differingReplica(Plan plan, Operator operator) {
+        Server server = plan.anyMember();
+        plan.event(
+                "%s computes wrong rows, until it is outvoted",
+                server, each -> {
+                    plan.members().forEach(operator::awaitVote);
+                    each.application().miscalculate();
+                    operator.write(Application.SNAPSHOT_ENTRIES);
+                    Oracle.await(each + " is outvoted", () -> each.names(Risk.Kind.REPLICAS_DIFFER) && !each.isReady());
+                    each.application().correct();
+                });
+        plan.stop(server).start(server).judge();
+        plan.action("rebuild %s", server, each -> operator.ask(each, "member rebuild", each))
+                .awaitVote(server);
     }
 }

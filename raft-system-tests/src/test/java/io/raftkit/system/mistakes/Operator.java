@@ -1,6 +1,7 @@
 package io.raftkit.system.mistakes;
 
 import io.raftkit.RaftNode;
+import io.raftkit.error.RaftException;
 import io.raftkit.fixtures.Leaders;
 import java.io.IOException;
 import java.util.List;
@@ -58,7 +59,7 @@ final class Operator {
         try {
             for (Step step : steps) {
                 site.note("  " + step);
-                step.action().on(step.server());
+                step.perform();
             }
             return true;
         } catch (Stuck e) {
@@ -68,7 +69,8 @@ final class Operator {
     }
 
     void start(Server server, Flags flags) {
-        server.start(flags);
+        boolean hasBegun = !oracle.acknowledged().isEmpty();
+        server.start(hasBegun && site.setup().neverBootstraps() ? flags.neverBootstrap() : flags);
         server.refusal().ifPresent(cause -> refused(server.describe()));
     }
 
@@ -148,6 +150,17 @@ final class Operator {
                 return;
             }
         }
+    }
+
+    /** For an action by the API, which refuses with an exception. */
+    Step.Action refusable(Step.Action action) {
+        return server -> {
+            try {
+                action.on(server);
+            } catch (IOException | RaftException e) {
+                refused("the call has failed: " + e);
+            }
+        };
     }
 
     /** Runs a command that needs no cluster, and returns whether it has succeeded. */

@@ -241,7 +241,7 @@ final class Oracle {
     private boolean cannotBeNoticed(Server server) {
         return strangers(server).isEmpty()
                 && clusterOf(server).allMatch(each -> each.disk().wasEmptied())
-                && clusterOf(server).anyMatch(each -> !each.flags().joins());
+                && clusterOf(server).anyMatch(each -> each.flags().mayBootstrap());
     }
 
     private Stream<Server> clusterOf(Server server) {

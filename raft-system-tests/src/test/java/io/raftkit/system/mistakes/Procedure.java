@@ -15,12 +15,19 @@ enum Procedure {
     RESTART_OF_ALL(Maintenance::restartAll),
     REPLACE_SERVER(Maintenance::replaceServer),
     LOST_DISK(Maintenance::lostDisk),
-    FOUNDER_LOSES_DISK(Maintenance::founderLosesDisk),
+    FOUNDER_LOSES_DISK(Maintenance::founderLosesDisk, setup -> !setup.neverBootstraps()),
     FAILING_SNAPSHOTS(Maintenance::failingSnapshots),
     DAMAGED_SNAPSHOT(Maintenance::damagedSnapshot, Setup::hasHistory),
     EXPORT(Recoveries::export),
     RESTORE(Recoveries::restore),
-    RECOVER(Recoveries::recover);
+    RECOVER(Recoveries::recover),
+    RESTORE_ON_ALL(Recoveries::restoreOnAll),
+    GO_BACK(Recoveries::goBack, Setup::hasHistory),
+    IMPORT(Recoveries::importRows),
+    MISSING_MOUNTS(Maintenance::missingMounts, Setup::neverBootstraps),
+    DIFFERING_REPLICA(Maintenance::differingReplica),
+    MOVE_TO_SQLITE_AND_BACK(OwnStores::moveThereAndBack),
+    RESTORE_ON_SQLITE(OwnStores::restore);
 
     @SuppressWarnings("ImmutableEnumChecker") // a method reference
     private final BiConsumer<Plan, Operator> steps;

@@ -70,6 +70,7 @@ final class Repair {
 
     private static boolean isDoubtful(Server server) {
         return server.disk().isSuspect()
+                || server.usesSqlite()
                 || Stream.of(Risk.Kind.DAMAGE, Risk.Kind.REPLICAS_DIFFER, Risk.Kind.SNAPSHOTS_FAIL)
                         .anyMatch(server::names);
     }
@@ -85,6 +86,7 @@ final class Repair {
                                 isMember, "member add", each, each.endpoint().address());
                     }
                 });
+        plan.event("give %s the default stores", server, each -> each.useSqlite(false));
         plan.join(server).readmit(server).awaitVote(server);
     }
 }

@@ -2,6 +2,7 @@ package io.raftkit.system.mistakes;
 
 import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
+import io.raftkit.examples.jdbc.Sqlite;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
@@ -34,6 +35,7 @@ final class Server {
     private final List<Flags> usedFlags = new ArrayList<>();
     private @Nullable RaftServer process;
     private @Nullable Throwable refusal;
+    private boolean usesSqlite;
 
     Server(NodeId id, Path root, Setup setup) {
         this.setup = setup;
@@ -73,6 +75,15 @@ final class Server {
         return usedFlags.get(usedFlags.size() - 1);
     }
 
+    boolean usesSqlite() {
+        return usesSqlite;
+    }
+
+    /** Chooses the stores of the next start, and moves nothing. */
+    void useSqlite(boolean value) {
+        usesSqlite = value;
+    }
+
     /** Does nothing if the server runs, as a service manager would. If the start is refused, see {@link #refusal}. */
     void start(Flags flags) {
         if (isRunning()) {
@@ -81,22 +92,26 @@ final class Server {
         stop();
         usedFlags.add(flags);
         try {
-            process = application.addTo(flags.addTo(builder(), endpoint)).start();
+            process = builder(flags).start();
         } catch (RaftException e) {
             refusal = e;
         }
     }
 
-    private RaftServerBuilder builder() {
-        return RaftServer.builder()
-                .id(id().value())
+    RaftServerBuilder builder(Flags flags) {
+        RaftServerBuilder builder = application.addTo(flags.addTo(RaftServer.builder(), endpoint));
+        if (usesSqlite) {
+            builder.log(Sqlite.log(disk.path())).snapshots(Sqlite.snapshots(disk.path()));
+        } else {
+            builder.set("segmentBytes", "64KiB");
+        }
+        return builder.id(id().value())
                 .directory(disk.path())
                 .clients(clientPort.address())
                 .http(setup.usesHttp() ? "127.0.0.1:0" : "off")
                 .set("electionTimeout", ELECTION_TIMEOUT.toMillis() + "ms")
                 .set("requestTimeout", "3s")
                 .set("maxReconnectDelay", "400ms")
-                .set("segmentBytes", "64KiB")
                 .set("snapshotEntries", String.valueOf(Application.SNAPSHOT_ENTRIES))
                 .set("trailingEntries", setup.keepsLog() ? "10000" : "0");
     }

@@ -7,10 +7,11 @@ import java.util.List;
  *
  * @param keepsLog whether the log stays behind snapshots of a state on the heap; otherwise, it is compacted at once
  * @param usesHttp whether commands go to an HTTP port, or to a client port
+ * @param neverBootstraps whether all servers get that setting once the cluster has begun
  */
-record Setup(Application.State state, boolean keepsLog, boolean usesHttp) {
+record Setup(Application.State state, boolean keepsLog, boolean usesHttp, boolean neverBootstraps) {
     static Setup draw(Dice dice) {
-        return new Setup(dice.oneOf(List.of(Application.State.values())), dice.oneIn(2), dice.oneIn(4));
+        return new Setup(dice.oneOf(List.of(Application.State.values())), dice.oneIn(2), dice.oneIn(4), dice.oneIn(3));
     }
 
     /** Whether the log continues each stored snapshot. */

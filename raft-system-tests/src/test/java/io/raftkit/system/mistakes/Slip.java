@@ -19,6 +19,8 @@ enum Slip {
     PECULIAR,
     START_INTERRUPTED,
     OLD_FLAGS,
+    /** The server starts with other stores, to which nothing was moved. */
+    OTHER_STORES,
     DIRECTORY_EMPTIED,
     DIRECTORIES_SWAPPED,
     FILE_DAMAGED;
@@ -48,7 +50,7 @@ enum Slip {
         return switch (this) {
             case SKIPPED, REPEATED, ABANDONED, BEGUN_AGAIN, ON_EVERY_SERVER -> step.kind() != Step.Kind.EVENT;
             case PECULIAR -> !step.slips().isEmpty();
-            case START_INTERRUPTED, OLD_FLAGS, DIRECTORY_EMPTIED, DIRECTORIES_SWAPPED, FILE_DAMAGED ->
+            case START_INTERRUPTED, OLD_FLAGS, OTHER_STORES, DIRECTORY_EMPTIED, DIRECTORIES_SWAPPED, FILE_DAMAGED ->
                 step.kind() == Step.Kind.START;
         };
     }
@@ -69,8 +71,7 @@ enum Slip {
                 plan.add(Step.start(
                         "start %s with its first flags",
                         server,
-                        each -> operator.start(
-                                each, each.usedFlags().stream().findFirst().orElse(Flags.alone(each)))));
+                        each -> each.start(each.usedFlags().stream().findFirst().orElse(Flags.alone(each)))));
             case DIRECTORY_EMPTIED ->
                 plan.event("empty %s/" + part, server, each -> {
                             each.stop();
@@ -79,8 +80,19 @@ enum Slip {
                         .add(step)
                         .judge();
             case DIRECTORIES_SWAPPED -> swap(step, part, plan);
+            case OTHER_STORES -> otherStores(step, plan);
             case FILE_DAMAGED -> damage(step, plan, operator);
         }
+    }
+
+    private static void otherStores(Step start, Plan plan) {
+        Step change = Step.event(
+                "stop %s, and configure the other stores",
+                start.server(), each -> {
+                    each.stop();
+                    each.useSqlite(!each.usesSqlite());
+                });
+        plan.add(change).add(start).judge().add(change).add(start);
     }
 
     /** The operator notices the swap, and undoes it. */
@@ -103,7 +115,7 @@ enum Slip {
                 "damage a file of %s, and verify its storage",
                 start.server(), each -> {
                     each.stop();
-                    boolean wasIntact = !each.disk().isSuspect();
+                    boolean wasIntact = !each.disk().isSuspect() && !each.usesSqlite();
                     operator.site().note("    " + each.disk().damage(plan.dice()));
                     isSound.set(operator.site()
                                     .raftkit(

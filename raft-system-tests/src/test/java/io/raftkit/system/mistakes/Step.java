@@ -50,6 +50,10 @@ record Step(Kind kind, String text, Server server, Action action, List<Step> sli
                         .toList());
     }
 
+    void perform() throws IOException {
+        action.on(server);
+    }
+
     Step on(Server other) {
         return new Step(kind, text, other, action, slips);
     }
