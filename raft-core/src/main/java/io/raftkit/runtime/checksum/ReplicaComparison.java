@@ -2,6 +2,7 @@ package io.raftkit.runtime.checksum;
 
 import static io.raftkit.runtime.checksum.RunChecksums.RUN;
 
+import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message.ChecksumsResponse;
 import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.consensus.RaftCore;
@@ -12,6 +13,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.runtime.checksum.LeaderComparison.Reach;
 import io.raftkit.runtime.node.EventReporter;
+import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -48,15 +50,18 @@ public final class ReplicaComparison {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);
 
     private static final int HEARTBEATS_PER_ROUND = 5;
+    private static final int ROUNDS_BETWEEN_SAVES = 20;
 
     /** The most messages that wait for the apply loop. Further ones are dropped: the next round repeats them. */
     private static final int MAX_WAITING = 64;
 
     private final NodeSettings settings;
     private final RunChecksums checksums;
+    private final FirstStateComparison firstStates;
     private final Peers peers;
     private final EventReporter reporter;
     private final StateTrust trust;
+    private final Inbox inbox;
     private final Lifecycle lifecycle;
     private final EventLoop apply;
     private final LeaderComparison asLeader;
@@ -79,16 +84,20 @@ public final class ReplicaComparison {
     ReplicaComparison(
             NodeSettings settings,
             RunChecksums checksums,
+            FirstStateComparison firstStates,
             Peers peers,
             EventReporter reporter,
             StateTrust trust,
+            Inbox inbox,
             Lifecycle lifecycle,
             NodeLoops loops) {
         this.settings = settings;
         this.checksums = checksums;
+        this.firstStates = firstStates;
         this.peers = peers;
         this.reporter = reporter;
         this.trust = trust;
+        this.inbox = inbox;
         this.lifecycle = lifecycle;
         this.apply = loops.apply();
         this.asLeader = new LeaderComparison(settings, checksums, new Host());
@@ -98,7 +107,9 @@ public final class ReplicaComparison {
 
     /** The difference of this node and, while it leads, those of its followers. From any thread. */
     public List<ReplicaDifference> differences() {
-        return Stream.concat(Stream.ofNullable(trust.difference()), ofFollowers.stream())
+        return Stream.concat(
+                        Stream.ofNullable(trust.difference()),
+                        Stream.concat(ofFollowers.stream(), firstStates.differences().stream()))
                 .toList();
     }
 
@@ -120,6 +131,7 @@ public final class ReplicaComparison {
             execute(() -> {
                 isRoundWaiting.set(false);
                 asLeader.round(followers);
+                firstStates.round(followers);
             });
         }
     }
@@ -144,7 +156,11 @@ public final class ReplicaComparison {
                 named(told);
                 reporter.replicasDiffer(List.of(told));
             }
-            peers.send(from, answer(request));
+            if (!request.equals(FirstStateComparison.REQUEST) || !takesPart()) {
+                peers.send(from, answer(request));
+            } else if (checksums.lastApplied() > 0) { // until then, a snapshot may replace the first state
+                firstStates.answer(from);
+            }
         });
     }
 
@@ -169,7 +185,13 @@ public final class ReplicaComparison {
 
     /** Takes a follower's response. From any thread. */
     public void onResponse(NodeId from, ChecksumsResponse response) {
-        if (response.runs() <= MAX_RUNS) {
+        if (FirstStateComparison.isAnswer(response)) {
+            offer(() -> {
+                if (followers.containsKey(from)) {
+                    firstStates.onResponse(from, response);
+                }
+            });
+        } else if (response.runs() <= MAX_RUNS) {
             offer(() -> {
                 Poll open = poll;
                 if (open != null && open.isAnsweredBy(response)) {
@@ -203,7 +225,19 @@ public final class ReplicaComparison {
         open.majority(peers.configuration()).ifPresent(majority -> {
             poll = null;
             trust.outvoted(majority);
+            inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
+            storeMarkLater();
         });
+    }
+
+    private void storeMarkLater() {
+        apply.schedule(
+                ROUNDS_BETWEEN_SAVES * roundNanos,
+                () -> execute(() -> {
+                    if (!trust.storeMark()) {
+                        storeMarkLater();
+                    }
+                }));
     }
 
     /** See {@code RaftNode.acceptState}. Forgets the checksums, which would show the same difference. From any thread. */
@@ -215,6 +249,7 @@ public final class ReplicaComparison {
                     restored(checksums.lastApplied());
                     LOG.info("{}: an operator has accepted its state", settings);
                 }
+                firstStates.accept();
                 answer.complete(checksums.lastApplied());
             } catch (IOException | RuntimeException e) {
                 answer.completeExceptionally(new StorageException(settings + " cannot delete its mark: " + e, e));
@@ -225,7 +260,10 @@ public final class ReplicaComparison {
     /** Notes that the connection to a server was lost. From any thread. */
     public void disconnected(NodeId peer) {
         if (followers.containsKey(peer)) {
-            offer(() -> asLeader.repeat(peer));
+            offer(() -> {
+                asLeader.repeat(peer);
+                firstStates.repeat(peer);
+            });
         }
     }
 
