@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.HardState;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogWrite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +96,44 @@ public abstract class LogStoreKillContract extends RunnerCheck {
         assertThat(incarnations)
                 .as("a store keeps its incarnation after a kill")
                 .hasSize(1);
+    }
+
+    /** Needs no kill, but real files: a database cannot run {@link DurableLogStoreContract}. */
+    @Test
+    void aDamagedEntryIsReported() throws IOException {
+        Path directory = Files.createDirectory(parent.resolve("store"));
+        LogStoreUnderTest log = new LogStoreUnderTest(() -> openOrRefuse(directory));
+        try {
+            var unused = log.open("a new store");
+            for (long index = 1; index <= 5; index++) {
+                Bytes payload = index == 2 ? MarkedBytes.CONTENT : Bytes.utf8("intact");
+                LogEntry entry = LogEntry.of(new LogId(1, index), EntryType.COMMAND, index, payload);
+                log.write(new HardState(1, null), LogWrite.NO_TRUNCATION, List.of(entry));
+                log.runDiskLoop();
+            }
+            log.close();
+            MarkedBytes.damageIn(directory);
+            checkIntactOrRefused(log);
+        } finally {
+            log.closeQuietly();
+        }
+    }
+
+    /** A test may inspect the files in {@link #open}, and find the damage before the store does. */
+    private LogStore openOrRefuse(Path directory) {
+        try {
+            return open(directory);
+        } catch (AssertionError | RuntimeException e) {
+            throw new StorageException("open() refuses " + directory, e);
+        }
+    }
+
+    private static void checkIntactOrRefused(LogStoreUnderTest log) {
+        try {
+            var unused = log.open("a bit of entry 2 was flipped, and the store throws no StorageException");
+        } catch (StorageException refused) {
+            // The store has detected the damage.
+        }
     }
 
     @Test

@@ -346,12 +346,13 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
     @Test
     public final void twoSnapshotsAreWrittenSideBySide() throws IOException {
         SnapshotStore.Writer received = opened.begin(ExpectedSnapshot.metadata(20));
-        Bytes state = ExpectedSnapshot.state(100_000, 20);
-        state.slice(0, 70_000).writeTo(received.output());
+        int written = SnapshotWriterProcess.UNFINISHED_BYTES;
+        Bytes state = ExpectedSnapshot.state(written + 30_000, 20);
+        state.slice(0, written).writeTo(received.output());
         ExpectedSnapshot own = take(10, 100_000);
         checkLatest(own);
         own.checkReadable(TWO_WRITERS, opened);
-        state.slice(70_000).writeTo(received.output());
+        state.slice(written).writeTo(received.output());
         try {
             ExpectedSnapshot taken = new ExpectedSnapshot(received.commit(), state);
             checkLatest(taken);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
@@ -30,10 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
  */
 public abstract class SnapshotStoreKillContract extends RunnerCheck {
     private static final int MAX_LIFETIME_MICROS = 300_000;
+    private static final int KILLS_WHILE_NOTING = 10;
     private static final int BOOKKEEPING_BYTES = 32 << 10;
     private static final Guarantee SURVIVES =
             new Guarantee("a snapshot survives a kill of the process as soon as commit() has returned");
     private static final Guarantee WHOLE = new Guarantee("after a kill, every listed snapshot is complete");
+    private static final Guarantee REPLACES = new Guarantee("saveNote() replaces the note atomically");
+    private static final Guarantee VERIFIES = new Guarantee("reading a damaged state fails, also from an offset");
     private static final Guarantee OPENS = new Guarantee("a store opens without help, also after a kill");
 
     @TempDir
@@ -83,13 +87,7 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
     void noCommittedSnapshotIsLostWhenTheProcessIsKilled() throws IOException {
         Random lifetimes = new Random(7);
         for (int kill = 0; kill < ChildProcess.kills(); kill++) {
-            long committed;
-            try (ChildProcess child = start(NEVER_STOPS)) {
-                String first = child.firstReport();
-                String last =
-                        child.killAfter(lifetimes.nextInt(MAX_LIFETIME_MICROS)).orElse(first);
-                committed = Long.parseLong(last);
-            }
+            long committed = killAtRandom(NEVER_STOPS, lifetimes);
             verify(committed, 1, "After kill " + kill);
         }
     }
@@ -102,6 +100,39 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
         killWhenStopped(SnapshotWriterProcess.STOPS_AFTER_NOTE);
         try (SnapshotStore store = claimed(directory())) {
             OptionalSnapshotChecks.NOTED.checkEqual("After a kill", SnapshotWriterProcess.NOTE, store.note());
+        }
+    }
+
+    @Test
+    void aKillLeavesTheOldNoteOrTheNewOne() throws IOException {
+        try (SnapshotStore store = claimed(directory())) {
+            OptionalSnapshotChecks.assumeNotes(store);
+        }
+        Random lifetimes = new Random(7);
+        for (int kill = 0; kill < Math.min(KILLS_WHILE_NOTING, ChildProcess.kills()); kill++) {
+            long saved = killAtRandom(SnapshotWriterProcess.SAVES_NOTES, lifetimes);
+            try (SnapshotStore store = claimed(directory())) {
+                Bytes found = store.note();
+                if (!found.equals(SnapshotWriterProcess.note(saved + 1))) {
+                    REPLACES.checkEqual("After kill " + kill, SnapshotWriterProcess.note(saved), found);
+                }
+            }
+        }
+    }
+
+    /** Needs no kill, but real files: a database cannot run {@link DirectorySnapshotStoreContract}. */
+    @Test
+    void aDamagedStateIsReported() throws IOException {
+        ExpectedSnapshot taken;
+        try (SnapshotStore store = claimed(directory())) {
+            taken = ExpectedSnapshot.take(store, ExpectedSnapshot.metadata(1), MarkedBytes.CONTENT);
+        }
+        MarkedBytes.damageIn(directory());
+        try (SnapshotStore store = claimed(directory())) {
+            taken.checkRestReadableOrRefused(VERIFIES, store, 1);
+            taken.checkReadableOrRefused(VERIFIES, store);
+        } catch (IOException | StorageException refused) {
+            // The store has detected the damage.
         }
     }
 
@@ -164,6 +195,15 @@ public abstract class SnapshotStoreKillContract extends RunnerCheck {
 
     private ChildProcess start(int mode) throws IOException {
         return new ChildProcess(SnapshotWriterProcess.class, this, directory(), mode);
+    }
+
+    /** Returns the last report. */
+    private long killAtRandom(int mode, Random lifetimes) throws IOException {
+        try (ChildProcess child = start(mode)) {
+            String first = child.firstReport();
+            return Long.parseLong(
+                    child.killAfter(lifetimes.nextInt(MAX_LIFETIME_MICROS)).orElse(first));
+        }
     }
 
     /** Returns the index of the last commit. */

@@ -31,11 +31,18 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
     /** Reports when it has saved {@link #NOTE}. */
     static final int STOPS_AFTER_NOTE = 3;
 
+    /** Replaces the note again and again, and reports the number of each. */
+    static final int SAVES_NOTES = 4;
+
     static final Bytes NOTE = Bytes.utf8("saved by the child");
 
     /** Most are small, so that many kills hit a commit. */
     static ExpectedSnapshot snapshotAt(long index) {
         return ExpectedSnapshot.expected(index, index % 5 == 0 ? 2_500_000 : 70_000);
+    }
+
+    static Bytes note(long number) {
+        return Bytes.utf8("note " + number);
     }
 
     @Override
@@ -46,6 +53,11 @@ final class SnapshotWriterProcess implements ChildProcess.Program {
             store.saveNote(NOTE);
             ChildProcess.report(index);
             ChildProcess.awaitKill(store);
+        } else if (mode == SAVES_NOTES) {
+            for (long number = 1; ; number++) {
+                store.saveNote(note(number));
+                ChildProcess.report(number);
+            }
         } else if (mode == STOPS_BEFORE_COMMIT) {
             OutputStream output =
                     store.begin(ExpectedSnapshot.metadata(index + 1)).output();

@@ -3,10 +3,12 @@ package io.raftkit.testkit.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.memory.MemoryLogStore;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -111,9 +113,50 @@ class KilledStoresIT {
         }
     }
 
+    static final class TruncatesAtDamage extends LogStoreKillContract {
+        @Override
+        protected LogStore open(Path directory) {
+            return new FlawedStore(directory, Flaw.TAKES_ROT_FOR_A_TORN_TAIL);
+        }
+    }
+
+    static final class TakesShortcuts extends SnapshotStoreKillContract {
+        @Override
+        protected SnapshotStore open(Path directory) throws IOException {
+            Path noteFile = directory.resolve("note");
+            return new PlainSnapshotFiles(directory) {
+                private int notes;
+
+                @Override
+                public InputStream open(Snapshot snapshot, long offset) throws IOException {
+                    Bytes file = Bytes.wrap(Files.readAllBytes(newestFirst().get(0)));
+                    return file.slice((int) (file.length() - snapshot.sizeBytes() + offset))
+                            .asInputStream();
+                }
+
+                @Override
+                public Bytes note() throws IOException {
+                    return Files.exists(noteFile) ? Bytes.wrap(Files.readAllBytes(noteFile)) : Bytes.EMPTY;
+                }
+
+                @Override
+                public void saveNote(Bytes note) throws IOException {
+                    Files.deleteIfExists(noteFile);
+                    if (++notes == 2) { // only the child gets this far
+                        ChildProcess.awaitKill(this);
+                    }
+                    Files.write(noteFile, note.toByteArray());
+                }
+            };
+        }
+    }
+
     static Stream<Arguments> brokenOnes() {
         return Stream.of(
                 Arguments.of(ForgetfulLog.class, AFTER_WRITE, "an acknowledged term and vote is lost"),
+                Arguments.of(TruncatesAtDamage.class, "aDamagedEntryIsReported", "index 2 is missing"),
+                Arguments.of(TakesShortcuts.class, "aDamagedStateIsReported", "From offset 1 on"),
+                Arguments.of(TakesShortcuts.class, "aKillLeavesTheOldNoteOrTheNewOne", "the note atomically"),
                 Arguments.of(CommitsAtClose.class, AFTER_COMMIT, "as soon as commit() has returned"),
                 Arguments.of(KeepsOldPieces.class, OLD_PIECES, "deletes all pieces"),
                 Arguments.of(KeepsOldFiles.class, "whatAnAttemptLeftBehindGoesWithTheNext", "deletes all pieces"));

@@ -13,9 +13,13 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.BlockingLogStore;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.SnapshotStore;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,11 +152,28 @@ class SmallStoresTest {
         }
     }
 
+    /** Harms another writer only if its state no longer fits into its buffer. */
+    static final class ClearsAllPieces extends BrokenSnapshotStoresTest.AtFewPlaces {
+        @Override
+        protected SnapshotStore open(Path directory) throws IOException {
+            return new PlainSnapshotFiles(directory) {
+                @Override
+                OutputStream writeTo(Path file) throws IOException {
+                    for (FileWriter other : writers) {
+                        Files.write(other.file, new byte[0]);
+                    }
+                    return new BufferedOutputStream(super.writeTo(file), 1 << 20);
+                }
+            };
+        }
+    }
+
     static Stream<Arguments> smallOnes() {
         return Stream.of(
                 Arguments.of(RecoversOnePage.class, LONG_LOG, "index 1001 is missing"),
                 Arguments.of(InsertsInOneStatement.class, LONG_LOG, "too many SQL variables"),
                 Arguments.of(InsertsInOneStatement.class, "aWriteOfManyLargeEntriesIsKept", "packet too large"),
+                Arguments.of(ClearsAllPieces.class, "twoSnapshotsAreWrittenSideBySide", "at the same time"),
                 Arguments.of(HasIntKeys.class, "indexesAndTermsMayExceed32Bits", "around 2^31"),
                 Arguments.of(HasUnsignedIntKeys.class, "indexesAndTermsMayExceed32Bits", "around 2^32"),
                 Arguments.of(LosesTheSecondPart.class, "aStateMayBeWrittenAndReadInPieces", "a snapshot of 17 MiB"),
