@@ -75,6 +75,7 @@ public final class RaftHost implements AutoCloseable {
         replicas.observe(missing);
         replicas.shared().transport().listen(missing);
         riskSources.addAll(List.of(replicas.shared(), missing));
+        Optional.ofNullable(ports.directory()).ifPresent(riskSources::add);
     }
 
     /** Creates a builder without settings. */

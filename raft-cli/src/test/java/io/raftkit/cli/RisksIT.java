@@ -14,9 +14,12 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,6 +81,11 @@ class RisksIT {
             awaitStatus(1, "\"snapshots_fail\"", "--json");
             awaitStatus(1, UnsavableText.CAUSE, "--group", isHost ? "a" : "default");
             awaitStatus(0, UnsavableText.CAUSE, "--ignore-risks");
+            if (isHost) {
+                assertThat(Tool.run("group", "list", "--trouble", "--server=" + http)
+                                .output())
+                        .contains(UnsavableText.CAUSE);
+            }
             assertThat(get("/health/serving")).startsWith("serving");
             assertThat(get(isHost ? "/groups?trouble=true" : "/status")).contains("snapshots_fail");
             assertThat(get("/metrics"))
@@ -88,6 +96,19 @@ class RisksIT {
             text.mend();
             node.snapshot().join();
             awaitStatus(0, "(version_held: see --json)");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @DisabledOnOs(OS.WINDOWS)
+    void aWarningOfTheStartStaysVisibleWithoutAnAlarm(boolean isHost) throws IOException {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.setPosixFilePermissions(
+                Files.createDirectory(directory.resolve("n1")), PosixFilePermissions.fromString("rwxr-xr-x"));
+        try (RaftServer server = server(isHost).start()) {
+            serving(server, isHost);
+            awaitStatus(0, "chmod 700", "--json");
         }
     }
 

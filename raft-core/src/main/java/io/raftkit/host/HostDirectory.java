@@ -4,8 +4,10 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.Risk;
 import io.raftkit.runtime.identity.LogBinding;
 import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.SharedLogProvider;
 import io.raftkit.spi.SnapshotStore;
@@ -42,11 +44,12 @@ import org.slf4j.LoggerFactory;
  *   first-members             see FirstMembers
  * </pre>
  */
-public final class HostDirectory {
+public final class HostDirectory implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(HostDirectory.class);
     private static final Pattern OF_REPLICA = Pattern.compile(".+-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final Path root;
+    private volatile List<Risk> risks = List.of();
     private final Path groups;
     private final Path ownerFile;
 
@@ -150,12 +153,11 @@ public final class HostDirectory {
             } else if (unknown.isEmpty()) {
                 DurableFiles.write(ownerFile, Bytes.utf8(String.join("\n", owner) + "\n"));
             } else {
-                LOG.warn(
-                        "{} has a new log. It keeps {} directories of replicas that this log does not have, such as {}:"
-                                + " delete them when you no longer need them",
-                        host,
-                        unknown.size(),
-                        unknown.get(0));
+                String warning = host + " has a new log. It keeps " + unknown.size()
+                        + " directories of replicas that this log does not have, such as " + unknown.get(0)
+                        + ": delete them when you no longer need them";
+                LOG.warn("{}", warning);
+                risks = List.of(new Risk(Risk.Kind.SETUP, warning));
             }
         } catch (IOException | UncheckedIOException e) {
             throw new StorageException(host + " cannot prepare " + groups + ": " + e, e);
@@ -240,5 +242,11 @@ public final class HostDirectory {
                 .orElseThrow(() -> new IllegalStateException("a host with directory(..) needs the module " + module
                         + ": add it to the dependencies, or set " + setting + "(..). A shaded jar must keep the files"
                         + " in META-INF/services"));
+    }
+
+    /** Those that were found at the start. */
+    @Override
+    public List<Risk> risks() {
+        return risks;
     }
 }

@@ -18,6 +18,7 @@ import io.raftkit.server.setup.TokenFile;
 import io.raftkit.spi.Admission;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.transport.netty.HostPort;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ final class Security implements RiskSource {
     private final ServerSpec spec;
     private final SecuritySpec settings;
     private final AccessPolicy policy;
+    private final List<Risk> ofSetup = new ArrayList<>();
 
     /** Whether the client port has tokens of its own, as before 0.4.0. */
     private final boolean isPortSeparate;
@@ -52,11 +54,13 @@ final class Security implements RiskSource {
         this.isPortSeparate = code != null && settings.has(Settings.SEPARATE_TOKENS);
         this.policy = new AccessPolicy(spec.id(), files, isPortSeparate ? null : code);
         if (policy.hasTokensInCode() && (files.containsKey(Role.WRITE) || files.containsKey(Role.ADMINISTER))) {
-            LOG.warn(spec.spelling()
+            String warning = spec.spelling()
                     .text(
                             "{} has tokens in code and in files, and accepts both at all ports,"
                                     + " unless you set {separateTokens}",
-                            spec.id()));
+                            spec.id());
+            LOG.warn(warning);
+            ofSetup.add(new Risk(Risk.Kind.SETUP, warning));
         }
         HostPort http = spec.plan().self().http();
         if (http != null && !settings.peers().plainText()) {
@@ -151,9 +155,9 @@ final class Security implements RiskSource {
 
     @Override
     public List<Risk> risks() {
-        return Stream.concat(
-                        settings.tokenFiles().values().stream().flatMap(file -> file.risks().stream()),
-                        policy.risks().stream())
-                .toList();
+        List<Risk> risks = new ArrayList<>(ofSetup);
+        settings.tokenFiles().values().forEach(file -> risks.addAll(file.risks()));
+        risks.addAll(policy.risks());
+        return risks;
     }
 }

@@ -117,6 +117,8 @@ final class ServedHost implements Served {
 
     @Override
     public void start() {
+        List<String> warnings = spec.warningsAbout(givenBuilder());
+        warnings.forEach(line -> LOG.warn("{}: {}", name(), line));
         RaftHostBuilder builder = withStoresAndLimits();
         ownsTransport = false;
         RaftHost host = builder.id(plan.self().id())
@@ -130,6 +132,9 @@ final class ServedHost implements Served {
         HostHealth health = new HostHealth(view, config.electionTimeout());
         Path uploads = directory == null ? null : directory.uploads();
         running = new Running(host, view, health, HostOperations.ofServer(host, uploads, view::changed));
+        host.addRiskSource(() ->
+                warnings.stream().map(line -> new Risk(Risk.Kind.SETUP, line)).toList());
+        Optional.ofNullable(directory).ifPresent(host::addRiskSource);
         host.addListener(view);
         host.addListener(groups);
         host.addListener(new HostListener() {
@@ -158,7 +163,7 @@ final class ServedHost implements Served {
     /** The application's parts replace those of the server. */
     private RaftHostBuilder withStoresAndLimits() {
         RaftHostBuilder builder = givenBuilder();
-        spec.warningsAbout(builder).forEach(line -> LOG.warn("{}: {}", name(), line));
+
         if (!builder.givenParts().contains("log")) {
             builder.log(
                     directory == null

@@ -95,6 +95,7 @@ final class ServedNode implements Served {
         }
         node = builder.build();
         opened.push(node);
+        Optional.ofNullable(directory).ifPresent(node::addRiskSource);
     }
 
     /** Locks the directory and creates the node. If that fails, nothing stays open. */

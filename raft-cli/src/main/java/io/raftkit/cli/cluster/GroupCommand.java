@@ -47,8 +47,14 @@ public final class GroupCommand {
                     String prefix)
             throws IOException {
         Deployment deployment;
+        List<String> risks;
         try (HostsAccess hosts = of.hosts()) {
             deployment = new Deployment(hosts.reports());
+            risks = deployment.answering().stream()
+                    .filter(host -> isOnlyTrouble)
+                    .map(host -> RiskSummary.problem("", hosts.risks(host)))
+                    .filter(line -> !line.isEmpty())
+                    .toList();
         }
         List<Group> groups = deployment.groups().stream()
                 .filter(group -> group.name().value().startsWith(prefix))
@@ -56,6 +62,7 @@ public final class GroupCommand {
                         || !HostsSummary.problem(deployment, group).isEmpty())
                 .toList();
         of.print(HostsSummary.json(deployment, groups), HostsSummary.table(deployment, groups));
+        risks.forEach(of::progress);
         deployment.note().ifPresent(of::progress);
         return 0;
     }

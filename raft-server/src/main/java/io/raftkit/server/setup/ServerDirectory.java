@@ -3,11 +3,13 @@ package io.raftkit.server.setup;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.runtime.identity.LogBinding;
 import io.raftkit.runtime.identity.LogMark;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>The owner is checked before any file is opened, and again under the lock, so that a start with the wrong directory
  * does not change data. The cluster and its members are not checked here: they are in the log.
  */
-public final class ServerDirectory implements AutoCloseable {
+public final class ServerDirectory implements RiskSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerDirectory.class);
     private static final String OWNER = OwnerFile.NAME;
     private static final String PREFIX = "node=";
@@ -51,6 +54,7 @@ public final class ServerDirectory implements AutoCloseable {
     private static final Set<String> STORES = Set.of("log", "snapshots", "state", "groups");
 
     private final Path path;
+    private final List<Risk> risks = new CopyOnWriteArrayList<>();
     private final DirectoryLock lock;
 
     private ServerDirectory(Path path, DirectoryLock lock) {
@@ -99,10 +103,8 @@ public final class ServerDirectory implements AutoCloseable {
                 next.writeTo(path);
             }
         } catch (IOException e) {
-            LOG.warn(
-                    "cannot record the state machine in {}: {}",
-                    path,
-                    ErrorText.of(e)); // a full disk must not stop a start
+            // A full disk must not stop a start.
+            warn("cannot record the state machine in " + path + ": " + ErrorText.of(e));
         }
     }
 
@@ -169,7 +171,9 @@ public final class ServerDirectory implements AutoCloseable {
             try {
                 requireOwner(path, owner, isAllowed);
                 directory.claim(owner);
-                warnIfReadable(path, "chmod 700 " + path);
+                if (PrivateFiles.isReadableByAll(path)) {
+                    directory.warn("every user of this host can read " + path + ": chmod 700 " + path);
+                }
                 return directory;
             } catch (IOException | RuntimeException e) {
                 directory.close();
@@ -188,11 +192,15 @@ public final class ServerDirectory implements AutoCloseable {
         }
     }
 
-    /** Warns about a secret that every user of this machine can read. */
-    public static void warnIfReadable(Path secret, String remedy) {
-        if (PrivateFiles.isReadableByAll(secret)) {
-            LOG.warn("every user of this host can read {}: {}", secret, remedy);
-        }
+    private void warn(String text) {
+        LOG.warn("{}", text);
+        risks.add(new Risk(Risk.Kind.SETUP, text));
+    }
+
+    /** Those that were found at the start. */
+    @Override
+    public List<Risk> risks() {
+        return List.copyOf(risks);
     }
 
     public Path path() {

@@ -56,7 +56,9 @@ public final class TokenFile implements RiskSource {
         if (tokens.isEmpty()) {
             LOG.warn("{} has only comments, and so no token", file);
         }
-        ServerDirectory.warnIfReadable(file, "chmod 600 " + file);
+        if (PrivateFiles.isReadableByAll(file)) {
+            LOG.warn("every user of this host can read {}: chmod 600 {}", file, file);
+        }
     }
 
     /** The tokens in the order of the file; none if all are commented out. */
@@ -156,6 +158,9 @@ public final class TokenFile implements RiskSource {
         String problem = lastProblem;
         if (!problem.isEmpty()) {
             risks.add(new Risk(Risk.Kind.CREDENTIALS, "the server would not start again: " + problem));
+        }
+        if (problem.isEmpty() && tokens.isEmpty()) {
+            risks.add(new Risk(Risk.Kind.SETUP, file + " has only comments, and so no token"));
         }
         if (isReadableByAll) {
             risks.add(new Risk(Risk.Kind.SETUP, "every user of this host can read the tokens: chmod 600 " + file));
