@@ -97,7 +97,9 @@ final class History {
         }
         LogId base = entries.report().shape().base();
         if (base.index() == 0) {
-            cut.lastKept().orElseThrow(() -> new BadInputException(data + " can go back to entry 1 at most"));
+            if (cut.lastKept().isEmpty()) {
+                throw new BadInputException(data + " can go back to entry 1 at most");
+            }
             return Optional.empty();
         }
         Start onDisk = stateOnDisk();

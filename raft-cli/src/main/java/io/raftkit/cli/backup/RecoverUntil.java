@@ -84,16 +84,19 @@ final class RecoverUntil {
             recorded.accept("Node " + plan.self() + " is the only member of the new cluster " + cluster + ", in "
                     + target + ". " + source.data() + " is unchanged.");
             RecoverCommand.write(target.resolve(RecoverCommand.RECORD), lines.toArray(String[]::new));
-            out.accept(
-                    StoppedReplica.isHost(target)
-                            ? "That directory has only group " + source.group()
-                                    + ". Start a host on it, apart from the others,"
-                                    + " and save the group with 'raftkit backup'. Then replace the group on your hosts with"
-                                    + " 'raftkit group remove' and 'raftkit group restore'."
-                            : "Stop the old cluster. Start this node with the new directory, and with no state from elsewhere."
-                                    + " Start all others with empty directories, and let them join " + plan.self()
-                                    + ".");
+            out.accept(nextSteps(source, plan, target));
         }
+    }
+
+    private static String nextSteps(Source source, Plan plan, Path target) {
+        return StoppedReplica.isHost(target)
+                ? "That directory has only group " + source.group()
+                        + ". Start a host on it, apart from the others,"
+                        + " and save the group with 'raftkit backup'. Then replace the group on your hosts with"
+                        + " 'raftkit group remove' and 'raftkit group restore'."
+                : "Stop the old cluster. Start this node with the new directory, and with no state from elsewhere."
+                        + " Start all others with empty directories, and let them join " + plan.self()
+                        + ".";
     }
 
     /** Keeps the server from running meanwhile. A copy may have no lock file, or be on a disk that is only read. */

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RecoverUntilIT {
     private static final GroupId GROUP = GroupId.of("scores");
 
-    private enum Kind {
+    enum Kind {
         HEAP,
         MAPDB,
         ROCKSDB,
