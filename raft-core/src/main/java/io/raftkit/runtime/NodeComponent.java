@@ -3,11 +3,13 @@ package io.raftkit.runtime;
 import dagger.BindsInstance;
 import dagger.Component;
 import io.raftkit.consensus.RaftCore;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.StateRebuild;
+import io.raftkit.runtime.checksum.FirstState;
 import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeLoops;
@@ -20,6 +22,7 @@ import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.state.StateTrust;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wires the parts of a recovered node. Creating them has no effects: {@link NodeRuntime} recovers and starts the node.
@@ -38,6 +41,8 @@ interface NodeComponent extends StartedNode {
     ClientAddresses clientAddresses();
 
     Applier applier();
+
+    FirstState firstState();
 
     StateRebuild rebuild();
 
@@ -70,8 +75,8 @@ interface NodeComponent extends StartedNode {
     }
 
     @Override
-    default void rebuildState(CompletableFuture<Long> answer) {
-        rebuild().request(answer);
+    default void rebuildState(@Nullable NodeId source, CompletableFuture<Long> answer) {
+        rebuild().request(source, answer);
     }
 
     @Override

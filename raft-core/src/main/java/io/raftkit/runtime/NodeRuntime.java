@@ -4,6 +4,7 @@ import io.raftkit.consensus.RaftCore;
 import io.raftkit.consensus.RecoveredState;
 import io.raftkit.error.StorageException;
 import io.raftkit.libraries.Library;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
@@ -167,6 +168,7 @@ public final class NodeRuntime implements AutoCloseable {
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
 
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
+            noteFirstState(wired, position, log, beginning);
             wired.damageWatch().start(start);
             connect(wired);
             wired.raftLoop().start();
@@ -180,6 +182,22 @@ public final class NodeRuntime implements AutoCloseable {
                 throw new IllegalStateException(settings + " cannot start: " + explanation, e);
             });
             throw e;
+        }
+    }
+
+    /** A log that has lost its first entry can give it to no other member. */
+    private void noteFirstState(
+            NodeComponent wired, @Nullable StatePosition position, RecoveredLog log, @Nullable Snapshot beginning) {
+        if (position != null) {
+            StateOwner owner = position.owner();
+            wired.firstState().resume(owner == null ? Bytes.EMPTY : owner.firstState());
+        } else if (settings.config().compareReplicas() && log.base().index() == 0) {
+            long snapshotIndex = beginning == null ? 0 : beginning.index();
+            wired.firstState()
+                    .measure(
+                            snapshotIndex,
+                            ports.log().isDurable(),
+                            wired.loops().apply());
         }
     }
 

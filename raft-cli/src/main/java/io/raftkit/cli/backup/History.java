@@ -193,4 +193,8 @@ final class History {
         }
         DurableFiles.syncDirectory(to);
     }
+
+    Path snapshots() {
+        return snapshots;
+    }
 }
