@@ -10,6 +10,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.recovery.Restore;
+import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.runtime.session.ImportedState;
 import io.raftkit.server.settings.StoreSpec;
 import io.raftkit.server.setup.BadInputException;
@@ -79,8 +80,10 @@ public final class Backups {
         }
         Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
         Path temporary = Files.createTempDirectory(parent, file.getFileName() + ".");
-        try (SnapshotStore store = FileSnapshotStore.open(temporary)) {
-            Snapshot state = ImportedState.write(filled, store, System.currentTimeMillis());
+        try (SnapshotStore store = FileSnapshotStore.open(temporary);
+                ThreadEventLoops loops = new ThreadEventLoops()) {
+            Snapshot state =
+                    ImportedState.write(filled, store, loops.open("import").currentTimeMillis());
             try (SnapshotStream backup = new SnapshotStream(state, store.open(state))) {
                 return SnapshotArchive.save(backup, file, done -> progress.update(done, state.sizeBytes()));
             }
