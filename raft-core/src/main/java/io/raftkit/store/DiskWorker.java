@@ -25,6 +25,8 @@ public final class DiskWorker {
     private final GroupCommit commits;
     private final Preallocation preallocation;
 
+    private boolean wasRefused;
+
     // Created once: a write should leave little garbage.
     private final Runnable drain = this::drain;
     private final Runnable commit = this::commit;
@@ -122,10 +124,13 @@ public final class DiskWorker {
         }
     }
 
+    /** A disk that has refused a file gets one more attempt at that first, because a failed mark ends the log. */
     private void markIfIdle() {
-        if (queue.isEmpty()) {
+        boolean isRefused = queue.shortage() != null || preallocation.hasFailed();
+        if (isRefused ? wasRefused : queue.isEmpty()) {
             mark();
         }
+        wasRefused = isRefused;
     }
 
     private void mark() {
@@ -139,9 +144,6 @@ public final class DiskWorker {
     private void preallocate() {
         if (queue.shortage() == null && !preallocation.hasFailed()) {
             log.preallocate(preallocation, queue.context());
-        }
-        if ((queue.shortage() != null || preallocation.hasFailed()) && log.needsMark() && log.isDiskFull()) {
-            mark(); // the next batch may wait for long, and the log is not idle meanwhile
         }
     }
 

@@ -100,15 +100,6 @@ public final class GuardedLog implements RiskSource {
         return log instanceof IdleMark marked && marked.needsMark();
     }
 
-    /** See {@link IdleMark#isDiskFull}; false if that is not known. */
-    boolean isDiskFull() {
-        try {
-            return log instanceof IdleMark marked && marked.isDiskFull();
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     /** Takes no lock, like {@link #sync}. */
     void mark() throws IOException {
         if (log instanceof IdleMark marked) {

@@ -10,11 +10,6 @@ public interface IdleMark {
     /** Whether only a mark can prove that the last batch is durable. */
     boolean needsMark();
 
-    /** Whether the disk has no room for another segment. */
-    default boolean isDiskFull() throws IOException {
-        return false;
-    }
-
     /** Writes the mark durably, if there is space. An exception is a failure of the log. */
     void mark() throws IOException;
 }

@@ -95,6 +95,7 @@ class StateModelTest {
                 files.crash(random);
                 state = MapDbState.open(directory, CACHE_BYTES);
             }
+            assertThat(state.verifier().verify()).isEmpty();
             sorted().verify();
             assertSame(sorted(), random);
             assertThat(new HashMap<>(hashed())).isEqualTo(expected);

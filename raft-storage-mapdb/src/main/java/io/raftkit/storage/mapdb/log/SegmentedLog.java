@@ -327,11 +327,6 @@ public final class SegmentedLog implements BlockingLog, IdleMark, Verifiable {
     }
 
     @Override
-    public boolean isDiskFull() throws IOException {
-        return files.availableSegments() < 1;
-    }
-
-    @Override
     public void mark() throws IOException {
         active.markIdle(emptyLength(), this::encodeEmpty);
     }
