@@ -422,8 +422,11 @@ public final class Applier {
 
     private void restore(Snapshot snapshot) {
         committer.whenIdle(() -> {
-            if (snapshot.index() <= (trust.isUnusable() ? Math.max(lastApplied, trust.startIndex()) : lastApplied)) {
+            if (snapshot.index() <= lastApplied) {
                 return;
+            }
+            if (trust.isUnusable() && snapshot.index() <= trust.startIndex()) {
+                return; // the node has started without it, because it is damaged
             }
             boolean mendsState =
                     snapshot.sizeBytes() > 0 && application.verifier().damage().isPresent();
