@@ -7,8 +7,10 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
@@ -19,7 +21,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,12 +56,13 @@ import org.slf4j.LoggerFactory;
  * <p>A node locks its directory. Only one store may use it at a time; other files in it are ignored. Memory use is
  * about 1/5000 of the size of the state. Thread-safe.
  */
-public final class FileSnapshotStore implements SnapshotStore, Verifiable {
+public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
     private static final int KEPT = 2;
 
     private final SnapshotFiles files;
     private final int keep;
+    private final FailedDeletions deletions = new FailedDeletions();
     private final ChunkCodec codec;
     private final boolean isOfReplica;
     private final DirectoryClaim claim;
@@ -71,7 +73,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
     private final DamagedSnapshots damaged;
 
     /** Verified files, because leaders ask for the latest snapshot often. */
-    private final Map<Path, Inspected> inspected = new HashMap<>();
+    private final Map<Path, InspectedFile> inspected = new HashMap<>();
 
     private final SnapshotFileWriter.Completion completion = new FileCompletion();
     private long writers;
@@ -84,17 +86,6 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
      * sync has failed.
      */
     private boolean isSynced;
-
-    /** The snapshot that was found in a file with this size and modification time. */
-    private record Inspected(
-            long size,
-            FileTime modified,
-            Snapshot snapshot,
-            @Nullable Path linked) {
-        boolean isOf(BasicFileAttributes file) {
-            return file.size() == size && file.lastModifiedTime().equals(modified);
-        }
-    }
 
     private FileSnapshotStore(SnapshotFiles files, int keep, ChunkCodec codec, boolean isOfReplica) {
         if (keep < 1) {
@@ -305,6 +296,11 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
         files.writeNote(note);
     }
 
+    @Override
+    public List<Risk> risks() {
+        return deletions.risks();
+    }
+
     /**
      * Aborts open writers, keeps partly received snapshots, and closes open streams. The store can still be used
      * afterwards.
@@ -342,7 +338,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
             return Optional.empty();
         }
         BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-        Inspected before = inspected.get(file);
+        InspectedFile before = inspected.get(file);
         if (before != null && before.isOf(now)) {
             return Optional.of(before.snapshot());
         }
@@ -352,7 +348,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
             Path linked = contents.linked() == null ? null : contents.linked().directory();
             SnapshotFormat.check(
                     file.equals(files.of(snapshot.lastIncluded())), file, "its name does not match its content");
-            inspected.put(file, new Inspected(now.size(), now.lastModifiedTime(), snapshot, linked));
+            inspected.put(file, new InspectedFile(now.size(), now.lastModifiedTime(), snapshot, linked));
             return Optional.of(snapshot);
         } catch (DamagedSnapshotException e) {
             damaged.add(file, e);
@@ -422,7 +418,9 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
             }
         } catch (IOException e) {
             LOG.warn("The new snapshot is durable, but older ones could not be deleted: {}", e.toString());
+            deletions.failed(e);
         }
+        deletions.roundEnds();
     }
 
     /** Windows may keep a file while it is read. That must not keep the older ones, too. */
@@ -433,6 +431,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable {
             inspected.remove(file);
         } catch (IOException e) {
             LOG.warn("{} could not be deleted; the next snapshot will delete it: {}", file, e.toString());
+            deletions.failed(e);
         }
     }
 
