@@ -21,7 +21,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,7 +73,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskS
     private final DamagedSnapshots damaged;
 
     /** Verified files, because leaders ask for the latest snapshot often. */
-    private final Map<Path, Inspected> inspected = new HashMap<>();
+    private final Map<Path, InspectedFile> inspected = new HashMap<>();
 
     private final SnapshotFileWriter.Completion completion = new FileCompletion();
     private long writers;
@@ -87,17 +86,6 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskS
      * sync has failed.
      */
     private boolean isSynced;
-
-    /** The snapshot that was found in a file with this size and modification time. */
-    private record Inspected(
-            long size,
-            FileTime modified,
-            Snapshot snapshot,
-            @Nullable Path linked) {
-        boolean isOf(BasicFileAttributes file) {
-            return file.size() == size && file.lastModifiedTime().equals(modified);
-        }
-    }
 
     private FileSnapshotStore(SnapshotFiles files, int keep, ChunkCodec codec, boolean isOfReplica) {
         if (keep < 1) {
@@ -350,7 +338,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskS
             return Optional.empty();
         }
         BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-        Inspected before = inspected.get(file);
+        InspectedFile before = inspected.get(file);
         if (before != null && before.isOf(now)) {
             return Optional.of(before.snapshot());
         }
@@ -360,7 +348,7 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskS
             Path linked = contents.linked() == null ? null : contents.linked().directory();
             SnapshotFormat.check(
                     file.equals(files.of(snapshot.lastIncluded())), file, "its name does not match its content");
-            inspected.put(file, new Inspected(now.size(), now.lastModifiedTime(), snapshot, linked));
+            inspected.put(file, new InspectedFile(now.size(), now.lastModifiedTime(), snapshot, linked));
             return Optional.of(snapshot);
         } catch (DamagedSnapshotException e) {
             damaged.add(file, e);
