@@ -117,7 +117,8 @@ class StateSpaceTest {
             put(node, 100, 100);
             loop.runFor(TWO_COMMITS.toNanos());
         }
-        put(node, 1, 1); // shortens the journal
+        disk.limit(disk.used() + values.sizeBytes() * 3 / 2); // too little for the log to keep spare files
+        put(node, 1, 1);
         assertThat(entriesAfterCommit(node)).isGreaterThan(90);
         return node;
     }
