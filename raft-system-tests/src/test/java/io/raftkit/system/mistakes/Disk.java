@@ -14,8 +14,6 @@ import java.util.stream.Stream;
 
 /** The data directory of a server, and what can happen to it. */
 final class Disk {
-    /** The directory itself, and those in it. */
-    static final List<String> PARTS = List.of("", "log", "snapshots", "state");
 
     private final Path path;
     private boolean isSuspect;
@@ -115,10 +113,10 @@ final class Disk {
     }
 
     /** Flips a bit in some file, cuts it short or deletes it. Returns what was done. Spares SQLite, which has no checksums. */
-    String damage(Dice dice) throws IOException {
-        List<Path> inPart = files(dice.oneOf(PARTS));
-        List<Path> files = (inPart.isEmpty() ? files("") : inPart)
-                .stream().filter(file -> !file.toString().endsWith(".db")).toList();
+    String damage(String part, Dice dice) throws IOException {
+        List<Path> files = files(part).stream()
+                .filter(file -> !file.toString().endsWith(".db"))
+                .toList();
         if (files.isEmpty()) {
             return "there is no file";
         }

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 /** The procedures that keep a cluster: see OPERATIONS.md, MEMBERS.md and SNAPSHOTS.md. */
 final class Maintenance {
+
     private Maintenance() {}
 
     static void rollingRestart(Plan plan, Operator operator) {
@@ -25,7 +26,13 @@ final class Maintenance {
         Server next = operator.site().newServer();
         operator.site().replace(old, next);
         plan.stop(old).write().join(next).action("replace %s by " + next, old, leaving -> {
-            operator.awaitVote(next); // the command would wait for ever
+            // The command has no time limit for this.
+            operator.await(
+                    next + " votes",
+                    () -> next.isReady()
+                            && plan.others(next).stream()
+                                    .anyMatch(other -> other.isRunning()
+                                            && other.configuration().isVoter(next.id())));
             operator.change(
                     leader -> !leader.configuration().concerns(leaving.id()),
                     "member replace",
@@ -130,8 +137,11 @@ final class Maintenance {
                 server, each -> {
                     plan.members().forEach(operator::awaitVote);
                     each.application().miscalculate();
-                    operator.write(Application.SNAPSHOT_ENTRIES);
-                    Oracle.await(each + " is outvoted", () -> each.names(Risk.Kind.REPLICAS_DIFFER) && !each.isReady());
+                    Oracle.await(each + " is outvoted", () -> {
+                        // Members compare runs of entries, but not the run in which one has restored its state.
+                        operator.writeThrough(plan.others(each).get(0), Application.SNAPSHOT_ENTRIES / 2);
+                        return each.names(Risk.Kind.REPLICAS_DIFFER) && !each.isReady();
+                    });
                     each.application().correct();
                 });
         plan.stop(server).start(server).judge();

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("full")
 class MistakesIT {
-    private static final int AT_A_TIME = Integer.getInteger("raftkit.atATime", 16);
+    private static final int AT_A_TIME = Integer.getInteger("raftkit.atATime", 8);
 
     private final Logger log = (Logger) LoggerFactory.getLogger("io.raftkit");
     private final @Nullable Level level = log.getLevel();

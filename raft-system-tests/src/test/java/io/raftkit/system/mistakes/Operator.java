@@ -1,5 +1,7 @@
 package io.raftkit.system.mistakes;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
 import io.raftkit.fixtures.Leaders;
@@ -134,22 +136,25 @@ final class Operator {
     /** Lets clients write until so many writes are acknowledged. */
     void write(int count) {
         int wanted = oracle.acknowledged().size() + count;
+        long end = System.nanoTime() + Oracle.LIMIT.toNanos();
         while (oracle.acknowledged().size() < wanted) {
-            Server leader = leader();
-            long term = leader.node().status().term();
-            Stream.generate(oracle::newKey)
-                    .limit(count)
-                    .collect(Collectors.toMap(key -> key, leader::write))
-                    .forEach((key, isAcknowledged) -> {
-                        if (isAcknowledged.join()) {
-                            oracle.acknowledge(key);
-                        }
-                    });
-            if (oracle.acknowledged().size() < wanted && Leaders.stillLeads(leader.node(), term)) {
-                site.note("    " + leader + " has not acknowledged all writes");
-                return;
-            }
+            assertThat(end - System.nanoTime())
+                    .as("the time left for a leader that serves to acknowledge writes")
+                    .isPositive();
+            writeThrough(leader(), count);
         }
+    }
+
+    /** Sends new rows at once, and records those that are acknowledged. */
+    void writeThrough(Server server, int count) {
+        Stream.generate(oracle::newKey)
+                .limit(count)
+                .collect(Collectors.toMap(key -> key, server::write))
+                .forEach((key, isAcknowledged) -> {
+                    if (isAcknowledged.join()) {
+                        oracle.acknowledge(key);
+                    }
+                });
     }
 
     /** For an action by the API, which refuses with an exception. */

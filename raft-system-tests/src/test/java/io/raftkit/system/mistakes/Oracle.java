@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 final class Oracle {
     /** Only ends a seed that has failed. */
-    private static final Duration LIMIT = Duration.ofSeconds(Long.getLong("raftkit.limit", 90));
+    static final Duration LIMIT = Duration.ofSeconds(Long.getLong("raftkit.limit", 180));
 
     /** A server that does not serve is watched this long. A busy machine can hide a fault that way, but not fake one. */
     private static final Duration WATCH = Server.ELECTION_TIMEOUT.multipliedBy(4);

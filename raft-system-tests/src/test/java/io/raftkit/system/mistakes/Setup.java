@@ -18,4 +18,11 @@ record Setup(Application.State state, boolean keepsLog, boolean usesHttp, boolea
     boolean hasHistory() {
         return keepsLog && state == Application.State.HEAP;
     }
+
+    /** The data directory itself, and those in it. */
+    List<String> directories() {
+        return state == Application.State.HEAP
+                ? List.of("", "log", "snapshots")
+                : List.of("", "log", "snapshots", "state");
+    }
 }

@@ -1,5 +1,7 @@
 package io.raftkit.system.mistakes;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import io.raftkit.cli.Main;
 import io.raftkit.model.NodeId;
 import java.io.File;
@@ -79,7 +81,11 @@ final class Site implements AutoCloseable {
                 .toArray(String[]::new);
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
-        Exit exit = new Exit(Main.commandLine().setOut(writer).setErr(writer).execute(words), output.toString());
+        int code = assertTimeoutPreemptively(
+                Oracle.LIMIT,
+                () -> Main.commandLine().setOut(writer).setErr(writer).execute(words),
+                () -> "raftkit " + String.join(" ", words) + ": " + output);
+        Exit exit = new Exit(code, output.toString());
         note("    $ raftkit " + String.join(" ", words)
                 + (exit.isSuccess() ? "" : "\n" + exit.output().indent(6).stripTrailing()));
         if (exit.code() > 1 || exit.output().contains("unexpected failure")) {

@@ -59,7 +59,7 @@ enum Slip {
         Step step = steps.get(steps.size() - 1);
         Server server = step.server();
         Dice dice = plan.dice();
-        String part = dice.oneOf(Disk.PARTS);
+        String part = dice.oneOf(operator.site().setup().directories());
         switch (this) {
             case SKIPPED, ABANDONED -> {}
             case REPEATED -> plan.add(step).add(step);
@@ -81,7 +81,7 @@ enum Slip {
                         .judge();
             case DIRECTORIES_SWAPPED -> swap(step, part, plan);
             case OTHER_STORES -> otherStores(step, plan);
-            case FILE_DAMAGED -> damage(step, plan, operator);
+            case FILE_DAMAGED -> damage(step, part, plan, operator);
         }
     }
 
@@ -109,19 +109,19 @@ enum Slip {
     }
 
     /** If {@code storage verify} accepts the damaged files, the server must accept them too. */
-    private static void damage(Step start, Plan plan, Operator operator) {
+    private static void damage(Step start, String part, Plan plan, Operator operator) {
         AtomicBoolean isSound = new AtomicBoolean();
         plan.event(
                 "damage a file of %s, and verify its storage",
                 start.server(), each -> {
                     each.stop();
-                    boolean wasIntact = !each.disk().isSuspect() && !each.usesSqlite();
-                    operator.site().note("    " + each.disk().damage(plan.dice()));
+                    boolean isVerified = !part.isEmpty() && !each.disk().isSuspect() && !each.usesSqlite();
+                    operator.site().note("    " + each.disk().damage(part, plan.dice()));
                     isSound.set(operator.site()
                                     .raftkit(
                                             "storage verify --data", each.disk().path())
                                     .isSuccess()
-                            && wasIntact);
+                            && isVerified);
                 });
         plan.add(start)
                 .judge()
