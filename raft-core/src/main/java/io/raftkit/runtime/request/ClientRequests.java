@@ -119,7 +119,11 @@ public final class ClientRequests {
 
     /** See {@code RaftNode.snapshot}. */
     public CompletableFuture<Snapshot> snapshot() {
-        return submit(Request.ADMINISTRATION, started -> started.takeSnapshot());
+        return submit(Request.ADMINISTRATION, started -> {
+            CompletableFuture<Snapshot> taken = started.takeSnapshot();
+            var unused = taken.thenAccept(started.space()::keep);
+            return taken;
+        });
     }
 
     /** See {@code Administration.backup}: waits like a linearizable read, then takes a snapshot and opens it. */
@@ -129,7 +133,7 @@ public final class ClientRequests {
                         .read(null, false)
                         .thenCompose(fresh -> {
                             requireNotOutvoted(started);
-                            return snapshot();
+                            return submit(Request.ADMINISTRATION, StartedNode::takeSnapshot);
                         })
                         .thenApply(taken -> {
                             requireNotOutvoted(started);

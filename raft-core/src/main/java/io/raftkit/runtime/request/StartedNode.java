@@ -7,6 +7,7 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.session.EventFeed;
 import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
+import io.raftkit.runtime.snapshot.StateSpace;
 import io.raftkit.runtime.state.StateTrust;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,8 @@ public interface StartedNode {
     SnapshotReader snapshotReader();
 
     StateTrust trust();
+
+    StateSpace space();
 
     NodeLoops loops();
 

@@ -1,7 +1,10 @@
 package io.raftkit.runtime.snapshot;
 
+import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.DiskPolicy;
+import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.SnapshotStore;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -12,16 +15,21 @@ import org.slf4j.LoggerFactory;
  * Shares the disk among a state on disk, its log and its snapshots. The state comes first: the log before its last commit
  * only spares followers a snapshot, and a snapshot serves only while the log continues it. Thread-safe.
  */
-final class StateSpace {
+@NodeScope
+public final class StateSpace {
     private static final Logger LOG = LoggerFactory.getLogger(StateSpace.class);
 
     private final DiskPolicy disk;
     private final SnapshotStore snapshots;
     private final SnapshotSender sender;
     private final NodeSettings settings;
+    private final StateTrust trust;
 
     /** The user has set a policy, and so wants snapshots for their own sake. */
     private final boolean keepsSnapshots;
+
+    /** The last entry of the latest snapshot that the user has asked for. */
+    private volatile long requestedIndex;
 
     @Inject
     StateSpace(
@@ -29,7 +37,9 @@ final class StateSpace {
             SnapshotStore snapshots,
             SnapshotSender sender,
             SnapshotSchedule schedule,
-            NodeSettings settings) {
+            NodeSettings settings,
+            StateTrust trust) {
+        this.trust = trust;
         this.disk = disk;
         this.snapshots = snapshots;
         this.sender = sender;
@@ -47,11 +57,19 @@ final class StateSpace {
         return Math.max(settings.config().trailingBytes(), Math.min(stateBytes, usable + keptBytes - stateBytes));
     }
 
+    /** Keeps a snapshot that the user has asked for, until there is a newer one. */
+    public void keep(Snapshot requested) {
+        requestedIndex = requested.index();
+    }
+
     /** The state is durable up to this index at least, and the log up to it is given up. May block. */
     void deleteSnapshotsBefore(long index) {
         if (index > 0 && !keepsSnapshots && !sender.isSnapshotWanted()) {
             try {
-                snapshots.deleteBefore(index);
+                long wanted = Math.max(requestedIndex, trust.startIndex()); // one from before the start may be, too
+                if (snapshots.latest().filter(latest -> latest.index() > wanted).isPresent()) {
+                    snapshots.deleteBefore(index);
+                }
             } catch (IOException | RuntimeException e) {
                 LOG.info("{} could not delete old snapshots, and will try again: {}", settings, e.toString());
             }

@@ -11,6 +11,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Snapshot;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -150,6 +151,20 @@ class StateSpaceTest {
         disk.limit(disk.used() + 100 * KIB);
 
         assertThat(entriesAfterCommit(node)).isLessThanOrEqualTo(60);
+    }
+
+    @Test
+    void aRequestedSnapshotStaysAlsoAfterARestart() {
+        Snapshot requested = get(start(builder -> builder).snapshot());
+        for (int run = 0; run < 2; run++) {
+            loop.runFor(TWO_COMMITS.toNanos());
+            put(started.get(0), 2 * TRAILING_ENTRIES, 1);
+            assertThat(entriesAfterCommit(started.get(0))).isLessThan(2 * TRAILING_ENTRIES);
+            assertThat(snapshots.list()).containsExactly(requested);
+            stop();
+            values = new Values(directory);
+            start(builder -> builder);
+        }
     }
 
     @ParameterizedTest
