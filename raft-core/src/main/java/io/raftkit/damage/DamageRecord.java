@@ -3,11 +3,13 @@ package io.raftkit.damage;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.Verifier;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -27,6 +29,7 @@ public abstract class DamageRecord implements Verifier {
 
     private static final Logger LOG = LoggerFactory.getLogger(DamageRecord.class);
     private static final String PREFIX = "damaged-";
+    private static final String DRAFT = "damaged.tmp";
 
     protected final Path directory;
     private final AtomicReference<@Nullable String> damage = new AtomicReference<>();
@@ -102,8 +105,29 @@ public abstract class DamageRecord implements Verifier {
         for (int number = 2; earlier.contains(aside); number++) {
             aside = directory.resolve(PREFIX + number);
         }
-        linkInto(aside, files);
+        keepIn(aside, files);
         LOG.warn("Damaged files are set aside in {}", aside);
+    }
+
+    /** Creates a directory with all these files, or none: a full disk or a crash must not leave a part that counts. */
+    public static void keepIn(Path target, Collection<Path> files) throws IOException {
+        Path draft = target.resolveSibling(DRAFT);
+        deleteAll(draft);
+        Closeable cleanup = () -> deleteAll(draft);
+        try (cleanup) {
+            linkInto(draft, files);
+            DurableFiles.rename(draft, target);
+        }
+    }
+
+    /** Deletes a file, or a directory with its content, if it exists. */
+    public static void deleteAll(Path file) throws IOException {
+        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path entry : entriesOf(file)) {
+                deleteAll(entry);
+            }
+        }
+        Files.deleteIfExists(file);
     }
 
     private static void linkInto(Path target, Collection<Path> files) throws IOException {
