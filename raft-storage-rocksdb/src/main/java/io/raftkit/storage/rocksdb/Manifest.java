@@ -55,9 +55,9 @@ record Manifest(Path file, long length) {
         }
     }
 
-    /** Whether it ends within a record, and no recorded length tells an interrupted write from damage. */
-    boolean isDoubtful() throws IOException {
-        return recorded().isEmpty() && flaw().isPresent();
+    /** Whether a recorded length tells an interrupted write from damage. */
+    boolean isRecorded() throws IOException {
+        return recorded().isPresent();
     }
 
     /** The part of this file that was recorded; empty if an earlier version has written it, or a crash came first. */

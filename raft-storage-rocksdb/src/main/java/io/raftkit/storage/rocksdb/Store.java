@@ -124,10 +124,8 @@ final class Store implements ColumnFamily.Source, Closeable {
         Database database = null;
         try {
             Path current = files.current().orElse(null);
-            if (current != null
-                    && Manifest.in(current).isDoubtful()
-                    && damage.setAside().isEmpty()) {
-                damage.keepAside(List.of(current)); // before RocksDB deletes the tables that it does not list
+            if (current != null) {
+                files.keepUnlistedTables(current, tuning);
             }
             database = current == null ? Database.create(files.newDatabase(), tuning) : Database.open(current, tuning);
             if (damage.damage().isEmpty()) { // otherwise it is a stand-in
@@ -223,7 +221,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         takeCheckpointsBefore(number);
         writeUpTo(number);
         Database database = view().database();
-        files.publish(database.directory());
+        files.committed(database.directory());
         deleteReplaced();
         if (finishedCommits++ % SmallTables.COMMITS_PER_MERGE == 0) {
             database.mergeSmallTables();

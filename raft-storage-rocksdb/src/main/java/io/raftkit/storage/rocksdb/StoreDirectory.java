@@ -2,6 +2,7 @@ package io.raftkit.storage.rocksdb;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.raftkit.damage.DamageRecord;
 import io.raftkit.damage.StateDamage;
 import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
@@ -11,10 +12,10 @@ import io.raftkit.spi.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *   db-N/           a RocksDB. A restore fills the next one, and its first commit changes "current"
  *   checkpoint-N/   links to the files of a capture
  *   damaged-N/      databases that were damaged, and are replaced
+ *   before-open/    see {@link #keepUnlistedTables}
  * </pre>
  *
  * <p>Opening deletes all checkpoints, and all databases but the current one.
@@ -39,6 +41,7 @@ final class StoreDirectory implements Closeable {
     private static final String LOCK = "state.lock";
     private static final String CURRENT = "current";
     private static final String DATABASE = "db-";
+    private static final String BEFORE_OPEN = "before-open";
 
     /** The first database. It is current before anything is written to it. */
     private static final String FIRST = DATABASE + 1;
@@ -87,7 +90,7 @@ final class StoreDirectory implements Closeable {
             return;
         }
         for (String name : names) {
-            if (name.startsWith("damage")) {
+            if (name.startsWith("damage") || name.equals(BEFORE_OPEN)) {
                 continue;
             }
             boolean isEmptyDatabase = name.equals(FIRST)
@@ -150,7 +153,7 @@ final class StoreDirectory implements Closeable {
             if (!other.equals(name)
                     && (DATABASE_NAME.matcher(other).matches()
                             || CHECKPOINT_NAME.matcher(other).matches())) {
-                delete(directory.resolve(other));
+                DamageRecord.deleteAll(directory.resolve(other));
             }
         }
     }
@@ -178,6 +181,38 @@ final class StoreDirectory implements Closeable {
     /** A name for a checkpoint, which RocksDB creates. */
     Path newCheckpoint() {
         return directory.resolve("checkpoint-" + ++lastNumber);
+    }
+
+    /**
+     * Called before RocksDB deletes the tables that its manifest does not list. Without a recorded length, a manifest that
+     * was cut between two records looks like an interrupted flush. So the files stay until the next commit, which shows
+     * that the node could continue the state.
+     */
+    void keepUnlistedTables(Path database, Tuning tuning) throws IOException {
+        Manifest manifest = Manifest.in(database);
+        if (manifest.isRecorded()) {
+            return;
+        }
+        if (manifest.flaw().isPresent() && damage.setAside().isEmpty()) {
+            damage.keepAside(List.of(database));
+        } else if (!Files.exists(directory.resolve(BEFORE_OPEN))) {
+            try (Database unchanged = Database.openToRead(database, tuning)) {
+                Set<String> listed = unchanged.tableChecksums().keySet();
+                if (namesIn(database).stream().anyMatch(name -> name.endsWith(".sst") && !listed.contains(name))) {
+                    DamageRecord.keepIn(directory.resolve(BEFORE_OPEN), List.of(database));
+                }
+            }
+        }
+    }
+
+    /** Like {@link #publish}, after a commit. */
+    void committed(Path database) throws IOException {
+        Path kept = directory.resolve(BEFORE_OPEN);
+        if (!database.equals(current) && Files.exists(kept)) { // the node could not continue it
+            damage.keepAside(List.of(kept));
+        }
+        publish(database);
+        discard(kept);
     }
 
     /** Makes a database the current one, durably. */
@@ -218,19 +253,10 @@ final class StoreDirectory implements Closeable {
     /** Deletes a directory that is no longer needed, if possible. */
     static void discard(Path directory) {
         try {
-            delete(directory);
+            DamageRecord.deleteAll(directory);
         } catch (IOException e) {
             LOG.debug("{} cannot be deleted now", directory, e);
         }
-    }
-
-    private static void delete(Path file) throws IOException {
-        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
-            for (String name : namesIn(file)) {
-                delete(file.resolve(name));
-            }
-        }
-        Files.deleteIfExists(file);
     }
 
     @Override

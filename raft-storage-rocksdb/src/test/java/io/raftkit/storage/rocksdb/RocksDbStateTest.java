@@ -304,6 +304,27 @@ class RocksDbStateTest {
     }
 
     @Test
+    void anEarlierReleasesManifestThatEndsBetweenRecordsCostsNoTableBeforeTheNextCommit() throws IOException {
+        Manifest early;
+        try (RocksDbState state = RocksDbState.open(directory)) {
+            early = Manifest.in(directory.resolve("db-1"));
+            commit(state, "1").finish();
+        }
+        Files.write(early.file(), Arrays.copyOf(Files.readAllBytes(early.file()), (int) early.length()));
+        Files.delete(early.file().resolveSibling("manifest.length"));
+        List<Path> tables = files(".sst");
+        Path kept = directory.resolve("before-open");
+
+        RocksDbState.open(directory).close();
+        try (RocksDbState state = RocksDbState.open(directory)) {
+            assertThat(tables).isNotEmpty().allMatch(table -> Files.exists(kept.resolve(directory.relativize(table))));
+            commit(state, "1").finish();
+            assertThat(kept).doesNotExist();
+            assertThat(state.verifier().setAside()).isEmpty();
+        }
+    }
+
+    @Test
     void aDamagedManifestIsNotCaptured() throws IOException {
         try (RocksDbState state = RocksDbState.open(directory)) {
             state.family("a").put(Bytes.wrap(new byte[40_000]), KEY); // its record spans several blocks
