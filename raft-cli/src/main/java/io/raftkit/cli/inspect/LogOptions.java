@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -69,6 +70,14 @@ final class LogOptions {
             boolean isOfHost = LogInspection.isShared(log());
             for (LogReport log : logs) {
                 beside.verify(data, log, isOfHost);
+            }
+            if (isWholeHost()) {
+                beside.skipOtherGroups(data);
+            }
+        } else {
+            for (String name : List.of("snapshots", "state", "groups")) {
+                beside.skip(
+                        data.toAbsolutePath().normalize().resolveSibling(name), "is outside the directory of --data");
             }
         }
         return beside;

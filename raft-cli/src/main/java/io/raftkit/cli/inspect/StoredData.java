@@ -20,14 +20,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Verifies the snapshots and states beside a log, and that the log continues one of them. */
 final class StoredData {
     private final List<LogReport.Damage> damages = new ArrayList<>();
     private final List<String> unverified = new ArrayList<>();
     private final List<Path> setAside = new ArrayList<>();
+    private final Set<Path> visited = new HashSet<>();
     private int snapshots;
     private int states;
 
@@ -37,6 +41,10 @@ final class StoredData {
                 ? data.resolve("groups")
                         .resolve(log.owner().group() + "-" + log.owner().incarnation())
                 : data;
+        visited.add(directory);
+        if (isOfHost) {
+            skip(directory.resolve("log"), "is a group's own log");
+        }
         int findings = damages.size() + unverified.size();
         Path state = directory.resolve("state");
         long covered = Math.max(verifySnapshots(directory.resolve("snapshots")), verifyState(state));
@@ -48,6 +56,25 @@ final class StoredData {
             } else {
                 unverified.add(directory + ": " + gap + ". Unless the server has other stores, it cannot start");
             }
+        }
+    }
+
+    /** Notes the groups of a host that {@link #verify} was not called for. */
+    void skipOtherGroups(Path data) throws IOException {
+        if (Files.isDirectory(data.resolve("groups"))) {
+            try (Stream<Path> groups = Files.list(data.resolve("groups"))) {
+                groups.filter(group -> !visited.contains(group))
+                        .sorted()
+                        .forEach(group -> skip(group, "belongs to no group in the host's log"));
+            }
+        }
+    }
+
+    /** Notes a directory that is not read, if it has files. */
+    void skip(Path directory, String reason) {
+        String[] files = directory.toFile().list();
+        if (files != null && files.length > 0) {
+            unverified.add(directory + " " + reason);
         }
     }
 
@@ -79,10 +106,7 @@ final class StoredData {
     private long verifyState(Path directory) throws IOException {
         listSetAside(directory);
         if (!isState(directory)) {
-            String[] files = directory.toFile().list();
-            if (files != null && files.length > 0) {
-                unverified.add(directory + " is neither a MapDbState nor a RocksDbState");
-            }
+            skip(directory, "is neither a MapDbState nor a RocksDbState");
             return 0;
         }
         try {
@@ -139,6 +163,9 @@ final class StoredData {
         damages.forEach(damage -> ReportJson.add(damage, json.withArray("damages")));
         unverified.forEach(reason -> json.withArray("notVerified").add(reason));
         setAside.forEach(path -> json.withArray("setAside").add(path.toString()));
+        if (!unverified.isEmpty() && json.path("sound").asBoolean()) {
+            json.putNull("sound");
+        }
         return isSound() ? json : json.put("sound", false);
     }
 }

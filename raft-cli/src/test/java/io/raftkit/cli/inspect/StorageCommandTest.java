@@ -101,6 +101,18 @@ class StorageCommandTest {
     }
 
     @Test
+    void filesThatWereNotReadAreNotCalledSound() throws IOException {
+        Files.writeString(Files.createDirectory(data.resolve("state")).resolve("own.db"), "rows");
+
+        assertThat(run("storage", "verify", "--data", data.resolve("log").toString()))
+                .isZero();
+        assertThat(out.toString())
+                .contains("NOT VERIFIED: " + data.resolve("state"))
+                .doesNotContain("sound");
+        assertThat(json(0, "verify").at("/0/sound").isNull()).isTrue();
+    }
+
+    @Test
     void damageIsReportedWithItsEntriesAndAnExitCode() throws IOException {
         damage();
         for (String tool : List.of("verify", "dump", "stats")) {
