@@ -121,6 +121,9 @@ final class DamagedSnapshots extends DamageRecord {
                 }
                 open.close(); // also if it was deleted, because the stream keeps its space
             } catch (IOException e) {
+                if (state != null) {
+                    state.close();
+                }
                 if (store.list().contains(snapshot)) {
                     throw e;
                 }
