@@ -261,7 +261,7 @@ public final class StateCommitter {
         if (last != null) {
             inbox.offer(new Input.SnapshotTaken(last, last.index()));
             trailing.droppedUpTo(last.index());
-            space.deleteSnapshotsBefore(isSnapshotNeeded() ? 0 : last.index());
+            space.deleteSnapshotsBefore(isSnapshotNeeded() || isDamaged() ? 0 : last.index());
         }
     }
 
@@ -285,6 +285,11 @@ public final class StateCommitter {
         return !isSnapshotWritten
                 || loops.apply().nanoTime() - snapshotWrittenAt < snapshotNanos()
                 || sender.hasActiveTransfers();
+    }
+
+    /** A snapshot and the log after it may then be the only intact copy. Only the log's store can have it shortened. */
+    private boolean isDamaged() {
+        return trust.damage() != null;
     }
 
     private long snapshotNanos() {
@@ -325,7 +330,7 @@ public final class StateCommitter {
         afterCommit.clear();
         tasks.forEach(Runnable::run);
         trailing.limitTo(space.trailingBytes(durable.sizeBytes(), trailing.keptBytes()));
-        long givenUp = isSnapshotNeeded() ? 0 : trailing.beginsAfter();
+        long givenUp = isSnapshotNeeded() || isDamaged() ? 0 : trailing.beginsAfter();
         loops.commit().execute(lifecycle.guard(() -> {
             boolean isDone = finish(commit, of);
             if (isDone) {
@@ -370,7 +375,7 @@ public final class StateCommitter {
             if (isDiskShort) {
                 freeBehindLastCommit();
             } else {
-                inbox.offer(new Input.SnapshotTaken(durable, keepAfter()));
+                inbox.offer(new Input.SnapshotTaken(durable, isDamaged() ? 0 : keepAfter()));
             }
             isDiskShort = false;
         } else {
@@ -378,7 +383,9 @@ public final class StateCommitter {
             if (isWaitingForSpace) {
                 diskPolicy.applyingWaitsForSpace();
             }
-            freeBehindLastCommit(); // the log may have the space that the commit needs
+            if (!isDamaged()) {
+                freeBehindLastCommit(); // the log may have the space that the commit needs
+            }
             retryLater();
         }
         List<Runnable> tasks = List.copyOf(whenIdle);

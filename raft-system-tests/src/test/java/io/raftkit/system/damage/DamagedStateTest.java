@@ -16,6 +16,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.storage.mapdb.MapDbSharedLog;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -104,11 +105,27 @@ class DamagedStateTest {
     }
 
     @Test
+    void pagesWithoutTheirChecksumsAreNoNewState() throws IOException {
+        try (NodesOnDisk nodes = new NodesOnDisk(root, Kept.IN_MAPDB, "n1")) {
+            nodes.snapshot("n1");
+            nodes.stop("n1");
+            Files.delete(state().resolve("checksums"));
+            assertThat(tool(1, "storage", "verify", "--data", root.resolve("n1")))
+                    .contains("checksums");
+
+            nodes.awaitMended(nodes.start("n1"));
+            assertThat(nodes.read("n1")).isEqualTo("VALUE");
+        }
+    }
+
+    @Test
     void aRestartReplacesADamagedStateByItsOwnSnapshot() throws IOException {
         try (NodesOnDisk nodes = new NodesOnDisk(root, Kept.IN_MAPDB, "n1")) {
             nodes.snapshot("n1");
             flipValue(state());
             nodes.cluster.pass(Duration.ofSeconds(70));
+            nodes.outgrowLog(); // which must cost neither the snapshot nor the entries after it
+            nodes.outgrowLog();
             nodes.stop("n1");
 
             nodes.awaitMended(nodes.start("n1"));
@@ -174,11 +191,12 @@ class DamagedStateTest {
             int other = (nodes.indexOf(leader) + 2) % 3;
             nodes.get(other).close();
             flipIndex(root.resolve(ids.get(other) + "/groups"), kept);
+            Files.createDirectories(root.resolve(ids.get(other) + "/groups/unknown/state"));
             assertThat(tool(1, "storage", "verify", "--data", root.resolve(ids.get(other))))
-                    .contains("orders-");
+                    .contains("orders-", "unknown belongs to no group");
             RaftNode again = start.apply(hosts.get(other));
             NodesOnDisk.awaitMended(time, again);
-            assertThat(time.text(again.query(Bytes.EMPTY))).isEqualTo(NodesOnDisk.VALUE);
+            assertThat(kept.text(time.get(again.query(Bytes.EMPTY)))).isEqualTo(NodesOnDisk.VALUE);
         } finally {
             hosts.forEach(RaftHost::close);
         }

@@ -8,7 +8,9 @@ import io.raftkit.storage.mapdb.MapDbStateMachine;
 import io.raftkit.storage.rocksdb.ColumnFamily;
 import io.raftkit.storage.rocksdb.RocksDbOptions;
 import io.raftkit.storage.rocksdb.RocksDbState;
-import io.raftkit.storage.rocksdb.RocksDbStateMachine;
+import io.raftkit.storage.rocksdb.RocksDbTypedStateMachine;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.Protocol;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -21,11 +23,17 @@ enum Kept {
     IN_MAPDB,
     IN_ROCKSDB;
 
+    private static final Protocol<String, String, String> TEXTS = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
+
+    String text(Bytes answer) {
+        return this == IN_ROCKSDB ? TEXTS.result(answer) : answer.toUtf8();
+    }
+
     StateMachine open(Path directory) {
         return switch (this) {
             case ON_HEAP -> new Text();
             case IN_MAPDB -> new InMapDb(directory);
-            case IN_ROCKSDB -> new InRocksDb(directory);
+            case IN_ROCKSDB -> TEXTS.stateMachine(new InRocksDb(directory));
         };
     }
 
@@ -52,7 +60,8 @@ enum Kept {
         }
     }
 
-    private static final class InRocksDb extends RocksDbStateMachine {
+    /** Typed, so that the node has to find the files behind a wrapper. */
+    private static final class InRocksDb extends RocksDbTypedStateMachine<String, String, String> {
         private final ColumnFamily values = state().family("values");
 
         InRocksDb(Path directory) {
@@ -60,17 +69,18 @@ enum Kept {
         }
 
         @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
+        public String apply(StateMachine.ApplyContext context, String text) {
+            Bytes command = Bytes.utf8(text);
             Bytes before = values.get(command.slice(0, 1)).orElse(Bytes.EMPTY);
             values.put(command.slice(0, 1), command);
-            return before;
+            return before.toUtf8();
         }
 
         @Override
-        public Bytes query(Bytes query) {
+        public String query(String query) {
             StringBuilder all = new StringBuilder();
             values.all().forEach(pair -> all.append(pair.getValue().toUtf8()));
-            return Bytes.utf8(all.toString());
+            return all.toString();
         }
     }
 }

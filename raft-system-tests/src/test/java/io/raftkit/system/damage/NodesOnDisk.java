@@ -109,7 +109,7 @@ final class NodesOnDisk implements AutoCloseable {
 
     String read(String id) {
         cluster.await(() -> cluster.node(id).health().cause() == NodeHealth.Cause.NONE);
-        return cluster.text(cluster.node(id).query(Bytes.EMPTY))
+        return kept.text(cluster.get(cluster.node(id).query(Bytes.EMPTY)))
                 .replace(VALUE, "VALUE")
                 .replace("z", "");
     }

@@ -97,7 +97,8 @@ final class PageFile implements Closeable {
             return header.getInt(BLOCK_COUNT_AT);
         }
         ByteBuffer zeros = ByteBuffer.allocate(PAGE_BYTES);
-        if (header.equals(zeros) && block(1).equals(zeros)) {
+        boolean hasLostCommit = pages.size() > 0 && reports.lastCommit().isPresent();
+        if (header.equals(zeros) && block(1).equals(zeros) && !hasLostCommit) {
             return 0;
         }
         throw damaged(checksums, 0, "the header");
