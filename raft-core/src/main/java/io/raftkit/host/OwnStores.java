@@ -2,6 +2,7 @@ package io.raftkit.host;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
@@ -55,8 +56,8 @@ final class OwnStores {
                     removedLog(group).equals(Optional.of(found.incarnation().toString()));
             Optional<String> known = presentLog(group, replica);
             // The replica's incarnation, so that emptying is repeated if a crash has undone it.
-            boolean isEmptied =
-                    isLeftOver && known.map(replica.toString()::equals).orElse(joins || found.isEmpty());
+            boolean isEmptied = isLeftOver
+                    && known.map(replica.toString()::equals).orElse((joins && !isOnlyCopy(found)) || found.isEmpty());
             if (isLeftOver && !isEmptied && known.isEmpty()) {
                 throw new StorageException("the log of group " + group + " has the data of a replica that " + settings
                         + " has removed: delete the group's stores, as onRemoval(..) can. To go on with that data, "
@@ -72,6 +73,15 @@ final class OwnStores {
             }
             return used.incarnation();
         });
+    }
+
+    /** As after a recovery from the log of a removed replica, which then starts with its old call of join(..). */
+    private boolean isOnlyCopy(RecoveredLog log) {
+        return log.configurations().stream()
+                .reduce((earlier, later) -> later)
+                .map(entry -> Configuration.decode(entry.payload()))
+                .filter(last -> last.members().size() == 1 && last.names(settings.id(), log.incarnation()))
+                .isPresent();
     }
 
     private Optional<String> presentLog(GroupId group, Incarnation replica) {

@@ -120,9 +120,10 @@ final class ReplicaOpener {
     }
 
     /** Starts the node. Runs {@code whenClosed} after the node and its state machine are closed. */
-    NodeRuntime start(FirstMembers members, Runnable whenClosed) {
+    NodeRuntime start(FirstMembers members, boolean isNew, Runnable whenClosed) {
         Deque<AutoCloseable> opened = new ArrayDeque<>();
-        boolean joins = members.joinAs() != null && plan.filling() == null;
+        // A stored replica also waits like one that joins, but its log may be in use again.
+        boolean joins = isNew && members.joinAs() != null && plan.filling() == null;
         NodeRuntime node;
         try {
             StateMachine machine = StateDamage.open(

@@ -174,7 +174,7 @@ public final class Replicas implements AutoCloseable {
             check.run();
             running(group).ifPresent(this::refuseSecondStart);
             Optional<Incarnation> existing = incarnation(group);
-            return existing.isPresent() ? run(plan, existing.get(), isRequested) : createAndRun(plan);
+            return existing.isPresent() ? run(plan, existing.get(), isRequested, false) : createAndRun(plan);
         } finally {
             release(group);
         }
@@ -193,7 +193,7 @@ public final class Replicas implements AutoCloseable {
         checkFirstMembers(plan);
         Incarnation created = create(group);
         try {
-            return run(plan, created, true);
+            return run(plan, created, true, true);
         } catch (RuntimeException | Error e) {
             try {
                 ownStores.forget(group);
@@ -250,12 +250,12 @@ public final class Replicas implements AutoCloseable {
         }
     }
 
-    private Replica run(GroupPlan plan, Incarnation incarnation, boolean isRequested) {
+    private Replica run(GroupPlan plan, Incarnation incarnation, boolean isRequested, boolean isNew) {
         GroupId group = plan.group();
         ownStores.planned(plan);
         ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, ownStores, plan, incarnation);
         FirstMembers first = opener.prepare(isRequested);
-        NodeRuntime node = opener.start(first, () -> closed(group));
+        NodeRuntime node = opener.start(first, isNew, () -> closed(group));
         Replica replica = new Replica(group, node);
         synchronized (running) {
             running.put(group, replica);

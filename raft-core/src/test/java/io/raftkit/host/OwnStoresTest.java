@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,41 @@ class OwnStoresTest {
         Files.delete(root.resolve("n1/groups/a.removed"));
         hosts.create("a", "n1");
         assertThat(hosts.read("n1", "a")).isEqualTo("x");
+    }
+
+    @Test
+    void storedReplicaNeverEmptiesALogThatAnEarlierReleaseHasUsedAgain() throws IOException {
+        start("n1", true);
+        start("n2", true);
+        hosts.create("a", "n1", "n2");
+        hosts.write("a", "x");
+        hosts.host("n1").close();
+        hosts.host("n2").close();
+        // 0.3.0 ignores the note of a removal, and binds no log to the replica that it creates.
+        Path note = root.resolve("n1/groups/a.removed");
+        try (Stream<Path> files = Files.walk(root.resolve("n1"))) {
+            Files.move(
+                    files.filter(file -> file.endsWith(".log-incarnation"))
+                            .findFirst()
+                            .orElseThrow(),
+                    note);
+        }
+
+        assertThat(start("n1", true).startFailure(A).orElseThrow()).hasMessageContaining("a.removed");
+
+        hosts.host("n1").close();
+        Files.delete(note);
+        start("n1", true);
+        assertThat(hosts.node("n1", "a").status().lastIndex()).isPositive();
+    }
+
+    @Test
+    void replicaThatJoinsDoesNotEmptyTheOnlyCopyOfAGroup() {
+        RaftHost host = start("n1", true);
+        createWithData();
+        host.remove(A);
+
+        assertThatThrownBy(() -> host.group(A).join(endpoint("n2")).start()).hasMessageContaining("a.removed");
     }
 
     @Test
