@@ -90,7 +90,11 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
                                 || recorded.get().equals(log.former().toString()))
                 : log.lastIndex() > 0 || identityOfDefaultLog().orElse(found).contains(found);
         if (!fits && !recorded.equals(Optional.of(found))) {
-            throw mismatch("the node's log " + (log.isEmpty() ? "is empty" : "has the incarnation " + found));
+            // Releases before 0.4.0 leave the file as it is when they restore, recover or join.
+            String ifReplaced =
+                    log.lastIndex() > 0 ? " (if it has rightly replaced that log, delete " + file() + ")" : "";
+            throw mismatch(
+                    "the node's log " + (log.isEmpty() ? "is empty" : "has the incarnation " + found + ifReplaced));
         }
         record(log.incarnation());
         return log.incarnation();

@@ -28,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -81,6 +82,17 @@ class OwnStoresIT {
 
         assertRefused(servers.builder(0), "there is no log in");
         assertThat(start(new Servers(root, 2).builder(0)).status().role()).isEqualTo(ServerRole.NEWCOMER);
+    }
+
+    @Test
+    void refusalOfALogThatAnEarlierReleaseHasRestoredSaysHowToKeepIt() throws IOException {
+        servers.builder(0).stateMachine(new Text()).restore(backup(), Servers.SILENT);
+        Path stale =
+                Files.writeString(servers.directory(0).resolve(".log-incarnation"), UUID.randomUUID() + " default");
+
+        assertRefused(servers.builder(0), "delete " + stale);
+        Files.delete(stale);
+        assertThat(Servers.read(start(servers.builder(0)), "")).isEqualTo("x");
     }
 
     @Test
