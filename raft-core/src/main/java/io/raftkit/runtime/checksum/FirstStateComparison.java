@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +75,12 @@ final class FirstStateComparison {
         report();
     }
 
+    /** Null if this node's first state is unknown. */
+    @Nullable
+    StateDigest ours() {
+        return StateDigest.decode(own.digest());
+    }
+
     void repeat(NodeId follower) {
         settled.remove(follower);
     }
@@ -85,7 +92,7 @@ final class FirstStateComparison {
     }
 
     void onResponse(NodeId from, ChecksumsResponse response) {
-        StateDigest ours = StateDigest.decode(own.digest());
+        StateDigest ours = ours();
         StateDigest theirs = StateDigest.decode(response.checksums());
         boolean isSameVersion =
                 response.applicationVersion() == settings.levels().application();
@@ -105,7 +112,7 @@ final class FirstStateComparison {
     }
 
     private void report() {
-        StateDigest ours = StateDigest.decode(own.digest());
+        StateDigest ours = ours();
         if (ours == null || differing.isEmpty()) {
             reported = "";
             differences = List.of();

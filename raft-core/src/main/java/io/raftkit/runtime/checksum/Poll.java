@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A named member asks the voters for its differing run, to learn whether a majority outvotes it.
@@ -19,16 +20,24 @@ import java.util.TreeMap;
  * <p>The leader's verdict is not enough: those of two leaders may cross. A named member gives no checksums, and asks
  * only after it was named. So the last one to be outvoted has found a majority without any of the others, and at most
  * a minority is ever marked.
+ *
+ * <p>Voters that began with less data do not count: a rebuild from them could destroy the only copy of the rest.
  */
 final class Poll {
 
     private final RunChecksums own;
     private final Map<NodeId, Long> answers = new TreeMap<>();
 
+    /** Whether a member began with less data than this one. Its first answer holds: a snapshot voids its digest. */
+    private final Map<NodeId, Boolean> beganWithLess = new TreeMap<>();
+
+    private final @Nullable StateDigest firstState;
+
     /** The last entry that is compared. */
     private long index;
 
-    Poll(RunChecksums own, ReplicaDifference difference) {
+    Poll(RunChecksums own, ReplicaDifference difference, @Nullable StateDigest firstState) {
+        this.firstState = firstState;
         this.own = own;
         this.index = difference.lastIndex();
     }
@@ -48,9 +57,25 @@ final class Poll {
         return response.firstIndex() == index && response.lastIndex() == index;
     }
 
+    /** Whether the member's checksum counts only after {@link #addFirstState}. */
+    boolean needsFirstStateOf(NodeId member) {
+        return firstState != null && firstState.size() > 0 && !beganWithLess.containsKey(member);
+    }
+
+    void addFirstState(NodeId member, @Nullable StateDigest theirs) {
+        beganWithLess.putIfAbsent(
+                member,
+                firstState != null
+                        && theirs != null
+                        && theirs.size() < firstState.size()
+                        && firstState.differsFrom(theirs));
+    }
+
     /** Notes a member's checksum, which may be unknown. */
     void add(NodeId member, long checksum) {
-        answers.put(member, checksum);
+        if (!needsFirstStateOf(member)) {
+            answers.put(member, checksum);
+        }
     }
 
     /** Whether the member need not be asked again. */
@@ -64,7 +89,7 @@ final class Poll {
         return answers.values().stream()
                 .filter(theirs -> theirs != ours && theirs != UNKNOWN && ours != UNKNOWN)
                 .map(theirs -> answers.keySet().stream()
-                        .filter(id -> theirs.equals(answers.get(id)))
+                        .filter(id -> theirs.equals(answers.get(id)) && !beganWithLess.getOrDefault(id, false))
                         .toList())
                 .filter(group -> isMajority(group, configuration.voters()))
                 .filter(group -> !configuration.isJoint() || isMajority(group, configuration.outgoingVoters()))

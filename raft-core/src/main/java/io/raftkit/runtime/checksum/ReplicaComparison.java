@@ -187,6 +187,9 @@ public final class ReplicaComparison {
     public void onResponse(NodeId from, ChecksumsResponse response) {
         if (FirstStateComparison.isAnswer(response)) {
             offer(() -> {
+                if (poll != null) {
+                    poll.addFirstState(from, StateDigest.decode(response.checksums()));
+                }
                 if (followers.containsKey(from)) {
                     firstStates.onResponse(from, response);
                 }
@@ -205,7 +208,7 @@ public final class ReplicaComparison {
     private void named(ReplicaDifference difference) {
         trust.named(difference);
         if (settings.mayBeOutvoted()) {
-            poll = new Poll(checksums, difference);
+            poll = new Poll(checksums, difference, firstStates.ours());
             askVoters(poll);
         }
     }
@@ -215,7 +218,12 @@ public final class ReplicaComparison {
             RequestChecksums request = open.request();
             peers.members().stream()
                     .filter(id -> peers.features() >= Levels.REVISED_RULES && !open.hasAnswerOf(id))
-                    .forEach(id -> peers.send(id, request));
+                    .forEach(id -> {
+                        if (open.needsFirstStateOf(id)) {
+                            peers.send(id, FirstStateComparison.REQUEST);
+                        }
+                        peers.send(id, request);
+                    });
             apply.schedule(roundNanos, () -> execute(() -> askVoters(open)));
         }
     }

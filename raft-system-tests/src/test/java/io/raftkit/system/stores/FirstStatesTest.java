@@ -127,6 +127,32 @@ class FirstStatesTest {
         assertThat(differences(first)).isEmpty();
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"HEAP", "MAPDB"})
+    void emptyMembersDoNotOutvoteTheOneWithTheRows(Kind kind) {
+        RaftNode first = start("n1", kind, ROWS);
+        start("n2", kind, List.of());
+        start("n3", kind, List.of());
+
+        cluster.get(first.propose(Bytes.utf8("row7 1")));
+        cluster.pass(Duration.ofSeconds(5));
+
+        assertThat(first.health().reason()).contains("n1 differs").doesNotContain("rebuild");
+        assertThat(differences(first)).anyMatch(risk -> risk.description().contains("began with different data"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HEAP", "MAPDB"})
+    void membersWithTheRowsOutvoteOneWithFewer(Kind kind) {
+        RaftNode first = start("n1", kind, ROWS);
+        start("n2", kind, ROWS);
+        RaftNode third = start("n3", kind, ROWS.subList(0, 1));
+
+        cluster.get(first.propose(Bytes.utf8("row7 1")));
+
+        cluster.await(() -> third.health().reason().contains("is outvoted"));
+    }
+
     private static List<Risk> differences(RaftNode leader) {
         assertThat(leader.status().isLeader()).isTrue();
         return leader.risks().stream()
