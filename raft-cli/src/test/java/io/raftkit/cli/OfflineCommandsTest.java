@@ -94,14 +94,19 @@ class OfflineCommandsTest {
         Path data = directory.resolve("data");
         Backups.restore(snapshot("host:1"), data, new Endpoint(ID, "host:2"), (done, total) -> {});
         RaftServer.storesIn(data).moveTo(RaftServer.storesIn(directory.resolve("other")), GroupId.DEFAULT, ID);
+        Path file = directory.resolve("stale.raft");
 
         for (Tool refused : List.of(
+                Tool.run("snapshot", "export", "--data", data, "--file", file),
                 Tool.run("storage", "verify", "--data", data),
                 Tool.run("recover", "--data", data),
                 Tool.run("recover", "--data", data, "--until", "900"))) {
             assertThat(refused.output()).contains("was moved to another store");
             assertThat(refused.exitCode()).isEqualTo(1);
         }
+        assertThat(Tool.run("snapshot", "export", "--data", data.resolve("snapshots"), "--file", file)
+                        .exitCode())
+                .isZero();
     }
 
     @Test
