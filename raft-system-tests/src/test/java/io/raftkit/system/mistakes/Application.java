@@ -39,15 +39,21 @@ final class Application {
     static final int SNAPSHOT_ENTRIES = 20;
 
     private final State state;
+
+    /** The size that a state on disk claims, which is how much log it keeps. */
+    private final long claimedBytes;
+
     private final AtomicInteger failedSnapshots = new AtomicInteger();
     private volatile boolean failsSnapshots;
     private volatile boolean miscalculates;
+    private boolean hasMiscalculated;
 
-    /** A state on disk commits often and claims no size, so that the log is compacted early. */
+    /** A state on disk commits as often as one on the heap takes snapshots. */
     private final AtomicInteger uncommitted = new AtomicInteger();
 
-    Application(State state) {
-        this.state = state;
+    Application(Setup setup) {
+        state = setup.state();
+        claimedBytes = setup.keepsLog() ? 1 << 20 : 0;
     }
 
     /** The right value of a row. */
@@ -75,6 +81,11 @@ final class Application {
 
     void miscalculate() {
         miscalculates = true;
+        hasMiscalculated = true;
+    }
+
+    boolean hasMiscalculated() {
+        return hasMiscalculated;
     }
 
     void correct() {
@@ -185,7 +196,7 @@ final class Application {
 
         @Override
         public long sizeBytes() {
-            return 0;
+            return claimedBytes;
         }
     }
 
@@ -235,7 +246,7 @@ final class Application {
 
         @Override
         public long sizeBytes() {
-            return 0;
+            return claimedBytes;
         }
     }
 

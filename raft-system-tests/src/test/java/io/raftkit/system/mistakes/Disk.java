@@ -18,6 +18,7 @@ final class Disk {
     private final Path path;
     private boolean isSuspect;
     private boolean wasEmptied;
+    private boolean hasLostNote;
 
     Disk(Path path) {
         this.path = path;
@@ -35,6 +36,11 @@ final class Disk {
     /** Whether no data was left at some time since the cluster was last healthy. */
     boolean wasEmptied() {
         return wasEmptied;
+    }
+
+    /** Whether the file that says that a replica is outvoted may be gone, while other data is left. */
+    boolean hasLostNote() {
+        return hasLostNote;
     }
 
     void foundHealthy() {
@@ -91,6 +97,7 @@ final class Disk {
         boolean isEmpty = files("").isEmpty();
         isSuspect = !isEmpty && (isSuspect || !part.isEmpty());
         wasEmptied |= isEmpty;
+        hasLostNote = !isEmpty && (hasLostNote || part.equals("snapshots"));
     }
 
     private static void move(Path from, Path to) throws IOException {
@@ -114,7 +121,7 @@ final class Disk {
 
     /** Flips a bit in some file, cuts it short or deletes it. Returns what was done. Spares SQLite, which has no checksums. */
     String damage(String part, Dice dice) throws IOException {
-        List<Path> files = files(part).stream()
+        List<Path> files = files(files(part).isEmpty() ? "log" : part).stream()
                 .filter(file -> !file.toString().endsWith(".db"))
                 .toList();
         if (files.isEmpty()) {
@@ -124,6 +131,7 @@ final class Disk {
         Path file = dice.oneOf(files);
         if (dice.oneIn(5)) {
             Files.delete(file);
+            hasLostNote |= file.endsWith("note.txt");
             return file + " is deleted";
         }
         int offset = usedOffset(file, dice);

@@ -9,6 +9,9 @@ import java.util.Optional;
 /** The procedures that keep a cluster: see OPERATIONS.md, MEMBERS.md and SNAPSHOTS.md. */
 final class Maintenance {
 
+    /** Members compare runs of so many entries, but not the run in which they have restored their state. */
+    private static final int COMPARED_RUN = 256;
+
     private Maintenance() {}
 
     static void rollingRestart(Plan plan, Operator operator) {
@@ -107,6 +110,20 @@ final class Maintenance {
         plan.start(server);
     }
 
+    /** The peers have all writes, so a refusal is not enough. Afterwards, the disk is replaced. */
+    static void damagedState(Plan plan, Operator operator) {
+        Server server = plan.anyMember();
+        plan.write()
+                .event(
+                        "%s stops, and a file of its state is damaged",
+                        server, each -> {
+                            each.stop();
+                            operator.site().note("    " + each.disk().damage("state", plan.dice()));
+                        });
+        plan.start(server).write().awaitVote(server).judge();
+        plan.empty(server).startWithAll(server).readmit(server).awaitVote(server);
+    }
+
     /** All machines start before their disks are mounted. */
     static void missingMounts(Plan plan, Operator operator) {
         Path aside = operator.site().newPath("unmounted");
@@ -136,11 +153,12 @@ final class Maintenance {
                 "%s computes wrong rows, until it is outvoted",
                 server, each -> {
                     plan.members().forEach(operator::awaitVote);
+                    operator.write(COMPARED_RUN);
+                    plan.members().forEach(operator::awaitVote);
                     each.application().miscalculate();
                     Oracle.await(each + " is outvoted", () -> {
-                        // Members compare runs of entries, but not the run in which one has restored its state.
-                        operator.writeThrough(plan.others(each).get(0), Application.SNAPSHOT_ENTRIES / 2);
-                        return each.names(Risk.Kind.REPLICAS_DIFFER) && !each.isReady();
+                        operator.writeThrough(plan.others(each).get(0), 1);
+                        return each.isOutvoted();
                     });
                     each.application().correct();
                 });

@@ -228,17 +228,19 @@ final class Oracle {
     /** A server that has no tie to the other cluster cannot know of it: then {@code status} must fail. */
     private boolean explainsWrongData(Server server) {
         List<Server> strangers = strangers(server);
-        if (strangers.isEmpty()) {
-            return server.names(Risk.Kind.REPLICAS_DIFFER) && !server.isReady();
-        }
-        return server.names(Risk.Kind.OTHER_CLUSTER)
-                || strangers.stream()
-                        .noneMatch(other -> other.configuration().concerns(server.id())
-                                || server.flags().listed().contains(other));
+        boolean hasTie = strangers.stream()
+                .anyMatch(other -> other.configuration().concerns(server.id())
+                        || server.flags().listed().contains(other));
+        return !strangers.isEmpty() && (server.names(Risk.Kind.OTHER_CLUSTER) || !hasTie);
     }
 
-    /** The manual's list: empty servers that may found a cluster do so if no server with data runs. */
+    /** Each case must be in the list of OPERATIONS.md. */
     private boolean cannotBeNoticed(Server server) {
+        return hasBegunUnseen(server) || server.mayHaveForgottenDifference();
+    }
+
+    /** Empty servers that may begin a cluster do so if no server with data runs. */
+    private boolean hasBegunUnseen(Server server) {
         return strangers(server).isEmpty()
                 && clusterOf(server).allMatch(each -> each.disk().wasEmptied())
                 && clusterOf(server).anyMatch(each -> each.flags().mayBootstrap());

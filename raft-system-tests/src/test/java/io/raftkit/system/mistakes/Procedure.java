@@ -25,7 +25,8 @@ enum Procedure {
     GO_BACK(Recoveries::goBack, Setup::hasHistory),
     IMPORT(Recoveries::importRows),
     MISSING_MOUNTS(Maintenance::missingMounts, Setup::neverBootstraps),
-    DIFFERING_REPLICA(Maintenance::differingReplica),
+    DIFFERING_REPLICA(Maintenance::differingReplica, Setup::keepsLog),
+    DAMAGED_STATE(Maintenance::damagedState, Setup::hasStateOnDisk),
     MOVE_TO_SQLITE_AND_BACK(OwnStores::moveThereAndBack),
     RESTORE_ON_SQLITE(OwnStores::restore);
 

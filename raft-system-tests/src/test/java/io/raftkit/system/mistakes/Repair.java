@@ -41,7 +41,7 @@ final class Repair {
         outside.forEach(plan::empty);
         if (doubtful.isEmpty()) {
             plan.event("from here on, every step must work", operator::takeCare);
-        } else {
+        } else if (doubtful.stream().noneMatch(Server::mayHaveForgottenDifference)) {
             plan.tryOut(plan.backUp(doubtful.get(0)));
         }
         outside.forEach(server -> bringBack(server, plan));
@@ -71,8 +71,8 @@ final class Repair {
     private static boolean isDoubtful(Server server) {
         return server.disk().isSuspect()
                 || server.usesSqlite()
-                || Stream.of(Risk.Kind.DAMAGE, Risk.Kind.REPLICAS_DIFFER, Risk.Kind.SNAPSHOTS_FAIL)
-                        .anyMatch(server::names);
+                || server.isOutvoted()
+                || Stream.of(Risk.Kind.DAMAGE, Risk.Kind.SNAPSHOTS_FAIL).anyMatch(server::names);
     }
 
     private void bringBack(Server server, Plan plan) {

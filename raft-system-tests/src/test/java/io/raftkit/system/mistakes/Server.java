@@ -40,7 +40,7 @@ final class Server {
     Server(NodeId id, Path root, Setup setup) {
         this.setup = setup;
         disk = new Disk(root.resolve(id.value()));
-        application = new Application(setup.state());
+        application = new Application(setup);
         endpoint = LoopbackPorts.endpoint(id);
         clientPort = LoopbackPorts.endpoint(id);
     }
@@ -156,6 +156,14 @@ final class Server {
 
     boolean names(Risk.Kind kind) {
         return isRunning() && node().risks().stream().anyMatch(risk -> risk.kind() == kind);
+    }
+
+    boolean isOutvoted() {
+        return names(Risk.Kind.REPLICAS_DIFFER) && node().health().reason().contains(this + " is outvoted");
+    }
+
+    boolean mayHaveForgottenDifference() {
+        return application.hasMiscalculated() && disk.hasLostNote();
     }
 
     boolean isReady() {

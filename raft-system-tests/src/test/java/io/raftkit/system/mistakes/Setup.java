@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The choices that hold for a whole seed.
  *
- * @param keepsLog whether the log stays behind snapshots of a state on the heap; otherwise, it is compacted at once
+ * @param keepsLog whether the log stays behind snapshots and commits; otherwise, it is compacted at once
  * @param usesHttp whether commands go to an HTTP port, or to a client port
  * @param neverBootstraps whether all servers get that setting once the cluster has begun
  */
@@ -24,5 +24,9 @@ record Setup(Application.State state, boolean keepsLog, boolean usesHttp, boolea
         return state == Application.State.HEAP
                 ? List.of("", "log", "snapshots")
                 : List.of("", "log", "snapshots", "state");
+    }
+
+    boolean hasStateOnDisk() {
+        return state != Application.State.HEAP;
     }
 }

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 
 /** The machines of one seed, the command line, and a journal of what has happened. */
 final class Site implements AutoCloseable {
@@ -34,6 +35,10 @@ final class Site implements AutoCloseable {
     private final List<Server> servers = new ArrayList<>();
     private final List<Server> members = new ArrayList<>();
     private final List<String> journal = new ArrayList<>();
+
+    /** Built once, because that takes longer than most commands. Each run resets the options. */
+    private final CommandLine commandLine = Main.commandLine();
+
     private int paths;
 
     Site(Path root, Setup setup) throws IOException {
@@ -83,7 +88,7 @@ final class Site implements AutoCloseable {
         PrintWriter writer = new PrintWriter(output);
         int code = assertTimeoutPreemptively(
                 Oracle.LIMIT,
-                () -> Main.commandLine().setOut(writer).setErr(writer).execute(words),
+                () -> commandLine.setOut(writer).setErr(writer).execute(words),
                 () -> "raftkit " + String.join(" ", words) + ": " + output);
         Exit exit = new Exit(code, output.toString());
         note("    $ raftkit " + String.join(" ", words)
