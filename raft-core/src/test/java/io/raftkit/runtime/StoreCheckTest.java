@@ -21,6 +21,7 @@ import io.raftkit.model.Suffrage;
 import io.raftkit.recovery.Survivor;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
@@ -122,10 +123,10 @@ class StoreCheckTest {
             return Survivor.open(group, NodeId.of(id), log, snapshots, new TextOnDisk(withDisk));
         }
 
-        /** Earlier versions end the position before the owner: two names and an incarnation. */
+        /** Earlier versions end the position before the owner, which begins with the length and name of the group. */
         void forgetOwner() {
-            int length = 2 + group.value().length() + 2 + id.length() + 16;
-            disk.position = disk.position.slice(0, disk.position.length() - length);
+            int name = new String(disk.position.toByteArray(), StandardCharsets.ISO_8859_1).lastIndexOf(group.value());
+            disk.position = disk.position.slice(0, name - Short.BYTES);
         }
     }
 
