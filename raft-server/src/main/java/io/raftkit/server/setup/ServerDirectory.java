@@ -1,6 +1,7 @@
 package io.raftkit.server.setup;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
@@ -128,6 +129,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
                 STORES.stream().filter(name -> !replaced.contains(name)).toList();
         ServerDirectory directory = open(path, UNFINISHED, name -> allowsForeignFiles && !used.contains(name));
         try {
+            directory.protectOwnStores(replaced);
             DurableFiles.delete(directory.binding().file());
             for (String name : used) {
                 for (Path file : contentOf(path.resolve(name))) {
@@ -139,6 +141,20 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
             directory.close();
             throw new BadInputException(
                     "cannot delete the files of a failed import in " + path + ": " + ErrorText.of(e), e);
+        }
+    }
+
+    /** An import may fail because the user's stores have data. The next one must not take that for its own remains. */
+    private void protectOwnStores(Set<String> replaced) throws IOException {
+        for (String name : STORES) {
+            Path mark = path.resolve(".own-" + name);
+            if (contentOf(path.resolve(name)).isEmpty()) {
+                DurableFiles.delete(mark);
+            } else if (replaced.contains(name)) {
+                DurableFiles.write(mark, Bytes.EMPTY);
+            } else if (Files.exists(mark)) {
+                throw new IOException(path.resolve(name) + " has the application's own store: name another directory");
+            }
         }
     }
 

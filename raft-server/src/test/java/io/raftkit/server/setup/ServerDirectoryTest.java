@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,15 @@ class ServerDirectoryTest {
 
         ServerDirectory.open(Files.createDirectories(path), NodeId.of("1"), false)
                 .close();
+    }
+
+    @Test
+    void aSecondImportDeletesNoOwnStoreAtWhichTheFirstHasFailed() throws IOException {
+        Path rows = Files.writeString(Files.createDirectory(root.resolve("log")).resolve("log.db"), "rows");
+        ServerDirectory.openForImport(root, true, Set.of("log")).close();
+
+        assertThatThrownBy(() -> ServerDirectory.openForImport(root)).hasMessageContaining("own store");
+        assertThat(rows).exists();
     }
 
     @ParameterizedTest
