@@ -80,7 +80,10 @@ public final class SimulatedCluster implements Machines {
                 settings.config(),
                 id -> node(id).backlog(),
                 id -> node(id).raft()
-                        .map(raft -> new Reporter(raft, node(id).faults().wasCorrupted(), false)));
+                        .map(raft -> new Reporter(
+                                raft,
+                                node(id).faults().wasCorrupted(),
+                                nodes().stream().anyMatch(SimulatedNode::wasRecovered))));
         observers.add(trace);
         oracles.all().stream().filter(systemUnderTest.oracles()).forEach(observers::add);
         for (int i = 1; i <= settings.members() + settings.spares(); i++) {

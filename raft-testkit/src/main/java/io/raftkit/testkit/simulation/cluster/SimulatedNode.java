@@ -47,6 +47,7 @@ public final class SimulatedNode implements Machine {
     private NodeView view;
     private long pausedUntil = Long.MIN_VALUE;
     private final MachineFaults faults;
+    private boolean wasRecovered;
     private int newestFeatures = Levels.NEWEST;
     private boolean hasStarted;
     private @Nullable Suffrage joinAs;
@@ -198,7 +199,12 @@ public final class SimulatedNode implements Machine {
             survivor.beginNewCluster(cluster.bootstrap().endpoint(id).address());
         }
         stateDisk.close();
+        wasRecovered = true;
         cluster.note(id + " is recovered as the only member of a new cluster");
+    }
+
+    boolean wasRecovered() {
+        return wasRecovered;
     }
 
     private CrashableLogStore logStore() {
