@@ -86,6 +86,7 @@ class SettingsTest {
 
         assertThat(expected).containsAll(lacking);
         lacking.forEach(expected::remove);
+        expected.addAll(new SettingsTable("Host builder").namesAfter("A group also has"));
         assertThat(settingsOf(GroupBuilder.class)).isEqualTo(expected);
     }
 
@@ -99,7 +100,8 @@ class SettingsTest {
 
     @Test
     void serverTakesTheListedSettingsByNameAndNoOthers() throws Exception {
-        Set<String> listed = new TreeSet<>(List.of("linger", "newestFeatures", "applicationVersion"));
+        Set<String> listed =
+                new TreeSet<>(List.of("linger", "newestFeatures", "applicationVersion", "outvoteReplicas"));
         for (String heading : List.of("Server", "Node", "Network", "Log on disk", "Snapshots on disk")) {
             listed.addAll(new SettingsTable(heading).names());
         }
