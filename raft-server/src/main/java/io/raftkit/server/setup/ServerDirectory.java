@@ -1,13 +1,16 @@
 package io.raftkit.server.setup;
 
 import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.runtime.identity.LogBinding;
 import io.raftkit.runtime.identity.LogMark;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
 import java.io.IOException;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>The owner is checked before any file is opened, and again under the lock, so that a start with the wrong directory
  * does not change data. The cluster and its members are not checked here: they are in the log.
  */
-public final class ServerDirectory implements AutoCloseable {
+public final class ServerDirectory implements RiskSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServerDirectory.class);
     private static final String OWNER = OwnerFile.NAME;
     private static final String PREFIX = "node=";
@@ -51,6 +55,7 @@ public final class ServerDirectory implements AutoCloseable {
     private static final Set<String> STORES = Set.of("log", "snapshots", "state", "groups");
 
     private final Path path;
+    private final List<Risk> risks = new CopyOnWriteArrayList<>();
     private final DirectoryLock lock;
 
     private ServerDirectory(Path path, DirectoryLock lock) {
@@ -99,10 +104,8 @@ public final class ServerDirectory implements AutoCloseable {
                 next.writeTo(path);
             }
         } catch (IOException e) {
-            LOG.warn(
-                    "cannot record the state machine in {}: {}",
-                    path,
-                    ErrorText.of(e)); // a full disk must not stop a start
+            // A full disk must not stop a start.
+            warn("cannot record the state machine in " + path + ": " + ErrorText.of(e));
         }
     }
 
@@ -126,6 +129,7 @@ public final class ServerDirectory implements AutoCloseable {
                 STORES.stream().filter(name -> !replaced.contains(name)).toList();
         ServerDirectory directory = open(path, UNFINISHED, name -> allowsForeignFiles && !used.contains(name));
         try {
+            directory.protectOwnStores(replaced);
             DurableFiles.delete(directory.binding().file());
             for (String name : used) {
                 for (Path file : contentOf(path.resolve(name))) {
@@ -137,6 +141,20 @@ public final class ServerDirectory implements AutoCloseable {
             directory.close();
             throw new BadInputException(
                     "cannot delete the files of a failed import in " + path + ": " + ErrorText.of(e), e);
+        }
+    }
+
+    /** An import may fail because the user's stores have data. The next one must not take that for its own remains. */
+    private void protectOwnStores(Set<String> replaced) throws IOException {
+        for (String name : STORES) {
+            Path mark = path.resolve(".own-" + name);
+            if (contentOf(path.resolve(name)).isEmpty()) {
+                DurableFiles.delete(mark);
+            } else if (replaced.contains(name)) {
+                DurableFiles.write(mark, Bytes.EMPTY);
+            } else if (Files.exists(mark)) {
+                throw new IOException(path.resolve(name) + " has the application's own store: name another directory");
+            }
         }
     }
 
@@ -169,7 +187,9 @@ public final class ServerDirectory implements AutoCloseable {
             try {
                 requireOwner(path, owner, isAllowed);
                 directory.claim(owner);
-                warnIfReadable(path, "chmod 700 " + path);
+                if (PrivateFiles.isReadableByAll(path)) {
+                    directory.warn("every user of this host can read " + path + ": chmod 700 " + path);
+                }
                 return directory;
             } catch (IOException | RuntimeException e) {
                 directory.close();
@@ -188,11 +208,15 @@ public final class ServerDirectory implements AutoCloseable {
         }
     }
 
-    /** Warns about a secret that every user of this machine can read. */
-    public static void warnIfReadable(Path secret, String remedy) {
-        if (PrivateFiles.isReadableByAll(secret)) {
-            LOG.warn("every user of this host can read {}: {}", secret, remedy);
-        }
+    private void warn(String text) {
+        LOG.warn("{}", text);
+        risks.add(new Risk(Risk.Kind.SETUP, text));
+    }
+
+    /** Those that were found at the start. */
+    @Override
+    public List<Risk> risks() {
+        return List.copyOf(risks);
     }
 
     public Path path() {

@@ -11,6 +11,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Snapshot;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -117,7 +118,8 @@ class StateSpaceTest {
             put(node, 100, 100);
             loop.runFor(TWO_COMMITS.toNanos());
         }
-        put(node, 1, 1); // shortens the journal
+        disk.limit(disk.used() + values.sizeBytes() * 3 / 2); // too little for the log to keep spare files
+        put(node, 1, 1);
         assertThat(entriesAfterCommit(node)).isGreaterThan(90);
         return node;
     }
@@ -149,6 +151,20 @@ class StateSpaceTest {
         disk.limit(disk.used() + 100 * KIB);
 
         assertThat(entriesAfterCommit(node)).isLessThanOrEqualTo(60);
+    }
+
+    @Test
+    void aRequestedSnapshotStaysAlsoAfterARestart() {
+        Snapshot requested = get(start(builder -> builder).snapshot());
+        for (int run = 0; run < 2; run++) {
+            loop.runFor(TWO_COMMITS.toNanos());
+            put(started.get(0), 2 * TRAILING_ENTRIES, 1);
+            assertThat(entriesAfterCommit(started.get(0))).isLessThan(2 * TRAILING_ENTRIES);
+            assertThat(snapshots.list()).containsExactly(requested);
+            stop();
+            values = new Values(directory);
+            start(builder -> builder);
+        }
     }
 
     @ParameterizedTest

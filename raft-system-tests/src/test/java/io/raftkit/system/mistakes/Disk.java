@@ -14,12 +14,11 @@ import java.util.stream.Stream;
 
 /** The data directory of a server, and what can happen to it. */
 final class Disk {
-    /** The directory itself, and those in it. */
-    static final List<String> PARTS = List.of("", "log", "snapshots", "state");
 
     private final Path path;
     private boolean isSuspect;
     private boolean wasEmptied;
+    private boolean hasLostNote;
 
     Disk(Path path) {
         this.path = path;
@@ -37,6 +36,11 @@ final class Disk {
     /** Whether no data was left at some time since the cluster was last healthy. */
     boolean wasEmptied() {
         return wasEmptied;
+    }
+
+    /** Whether the file that says that a replica is outvoted may be gone, while other data is left. */
+    boolean hasLostNote() {
+        return hasLostNote;
     }
 
     void foundHealthy() {
@@ -93,6 +97,7 @@ final class Disk {
         boolean isEmpty = files("").isEmpty();
         isSuspect = !isEmpty && (isSuspect || !part.isEmpty());
         wasEmptied |= isEmpty;
+        hasLostNote = !isEmpty && (hasLostNote || part.equals("snapshots"));
     }
 
     private static void move(Path from, Path to) throws IOException {
@@ -115,10 +120,10 @@ final class Disk {
     }
 
     /** Flips a bit in some file, cuts it short or deletes it. Returns what was done. Spares SQLite, which has no checksums. */
-    String damage(Dice dice) throws IOException {
-        List<Path> inPart = files(dice.oneOf(PARTS));
-        List<Path> files = (inPart.isEmpty() ? files("") : inPart)
-                .stream().filter(file -> !file.toString().endsWith(".db")).toList();
+    String damage(String part, Dice dice) throws IOException {
+        List<Path> files = files(files(part).isEmpty() ? "log" : part).stream()
+                .filter(file -> !file.toString().endsWith(".db"))
+                .toList();
         if (files.isEmpty()) {
             return "there is no file";
         }
@@ -126,6 +131,7 @@ final class Disk {
         Path file = dice.oneOf(files);
         if (dice.oneIn(5)) {
             Files.delete(file);
+            hasLostNote |= file.endsWith("note.txt");
             return file + " is deleted";
         }
         int offset = usedOffset(file, dice);

@@ -8,6 +8,10 @@ import java.util.Optional;
 
 /** The procedures that keep a cluster: see OPERATIONS.md, MEMBERS.md and SNAPSHOTS.md. */
 final class Maintenance {
+
+    /** Members compare runs of so many entries, but not the run in which they have restored their state. */
+    private static final int COMPARED_RUN = 256;
+
     private Maintenance() {}
 
     static void rollingRestart(Plan plan, Operator operator) {
@@ -25,7 +29,13 @@ final class Maintenance {
         Server next = operator.site().newServer();
         operator.site().replace(old, next);
         plan.stop(old).write().join(next).action("replace %s by " + next, old, leaving -> {
-            operator.awaitVote(next); // the command would wait for ever
+            // The command has no time limit for this.
+            operator.await(
+                    next + " votes",
+                    () -> next.isReady()
+                            && plan.others(next).stream()
+                                    .anyMatch(other -> other.isRunning()
+                                            && other.configuration().isVoter(next.id())));
             operator.change(
                     leader -> !leader.configuration().concerns(leaving.id()),
                     "member replace",
@@ -100,6 +110,20 @@ final class Maintenance {
         plan.start(server);
     }
 
+    /** The peers have all writes, so a refusal is not enough. Afterwards, the disk is replaced. */
+    static void damagedState(Plan plan, Operator operator) {
+        Server server = plan.anyMember();
+        plan.write()
+                .event(
+                        "%s stops, and a file of its state is damaged",
+                        server, each -> {
+                            each.stop();
+                            operator.site().note("    " + each.disk().damage("state", plan.dice()));
+                        });
+        plan.start(server).write().awaitVote(server).judge();
+        plan.empty(server).startWithAll(server).readmit(server).awaitVote(server);
+    }
+
     /** All machines start before their disks are mounted. */
     static void missingMounts(Plan plan, Operator operator) {
         Path aside = operator.site().newPath("unmounted");
@@ -129,9 +153,13 @@ final class Maintenance {
                 "%s computes wrong rows, until it is outvoted",
                 server, each -> {
                     plan.members().forEach(operator::awaitVote);
+                    operator.write(COMPARED_RUN);
+                    plan.members().forEach(operator::awaitVote);
                     each.application().miscalculate();
-                    operator.write(Application.SNAPSHOT_ENTRIES);
-                    Oracle.await(each + " is outvoted", () -> each.names(Risk.Kind.REPLICAS_DIFFER) && !each.isReady());
+                    Oracle.await(each + " is outvoted", () -> {
+                        operator.writeThrough(plan.others(each).get(0), 1);
+                        return each.isOutvoted();
+                    });
                     each.application().correct();
                 });
         plan.stop(server).start(server).judge();

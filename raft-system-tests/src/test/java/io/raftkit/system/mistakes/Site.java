@@ -1,5 +1,7 @@
 package io.raftkit.system.mistakes;
 
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+
 import io.raftkit.cli.Main;
 import io.raftkit.model.NodeId;
 import java.io.File;
@@ -15,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine;
 
 /** The machines of one seed, the command line, and a journal of what has happened. */
 final class Site implements AutoCloseable {
@@ -32,6 +35,10 @@ final class Site implements AutoCloseable {
     private final List<Server> servers = new ArrayList<>();
     private final List<Server> members = new ArrayList<>();
     private final List<String> journal = new ArrayList<>();
+
+    /** Built once, because that takes longer than most commands. Each run resets the options. */
+    private final CommandLine commandLine = Main.commandLine();
+
     private int paths;
 
     Site(Path root, Setup setup) throws IOException {
@@ -79,7 +86,11 @@ final class Site implements AutoCloseable {
                 .toArray(String[]::new);
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
-        Exit exit = new Exit(Main.commandLine().setOut(writer).setErr(writer).execute(words), output.toString());
+        int code = assertTimeoutPreemptively(
+                Oracle.LIMIT,
+                () -> commandLine.setOut(writer).setErr(writer).execute(words),
+                () -> "raftkit " + String.join(" ", words) + ": " + output);
+        Exit exit = new Exit(code, output.toString());
         note("    $ raftkit " + String.join(" ", words)
                 + (exit.isSuccess() ? "" : "\n" + exit.output().indent(6).stripTrailing()));
         if (exit.code() > 1 || exit.output().contains("unexpected failure")) {
