@@ -9,6 +9,7 @@ import io.raftkit.Session;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
@@ -162,6 +163,23 @@ class OutvotedReplicaTest {
         isLost = (sender, message) -> false;
         restart("n1");
         assertAllHealthyWith("a" + "x".repeat(100));
+    }
+
+    @Test
+    void aMemberWhoseMarkIsDamagedCanBeRebuiltAsItsHealthSays() {
+        MemorySnapshotStore store = new MemorySnapshotStore();
+        store.saveNote(Bytes.utf8("outvoted in ent"));
+        cluster.stop("n3");
+        start(
+                "n3",
+                node -> node.members(IDS.stream().map(VirtualCluster::endpoint).toList())
+                        .snapshots(store));
+        cluster.pass(SECONDS);
+        assertThat(health("n3").reason()).contains("'raftkit member rebuild n3'");
+
+        cluster.get(cluster.node("n3").rebuildState());
+
+        assertAllHealthyWith("a");
     }
 
     @Test

@@ -112,7 +112,8 @@ public final class StateRebuild {
         if (source != null && !peers.members().contains(source)) {
             throw new InvalidRequestException("the source must be one of the other members, " + peers.members());
         }
-        if (!isUnderWay && source == null && trust.majority().isEmpty() && trust.damage() == null) {
+        boolean isMarked = trust.isOutvoted() || !trust.majority().isEmpty(); // a damaged mark names no majority
+        if (!isUnderWay && source == null && !isMarked && trust.damage() == null) {
             throw new InvalidRequestException(
                     settings + " is neither outvoted nor damaged. To replace its state anyway,"
                             + " name a member whose state is right (--from)");
