@@ -119,7 +119,7 @@ final class Disk {
         }
     }
 
-    /** Flips a bit in some file, cuts it short or deletes it. Returns what was done. Spares SQLite, which has no checksums. */
+    /** Flips a bit in some file, cuts it short or deletes it. Returns what was done. Spares the files of SQLite. */
     String damage(String part, Dice dice) throws IOException {
         List<Path> files = files(files(part).isEmpty() ? "log" : part).stream()
                 .filter(file -> !file.toString().endsWith(".db"))

@@ -86,9 +86,11 @@ final class Site implements AutoCloseable {
                 .toArray(String[]::new);
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
+        // A group of options, such as that of --until, is not reset.
+        CommandLine tool = command.contains("--until") ? Main.commandLine() : commandLine;
         int code = assertTimeoutPreemptively(
                 Oracle.LIMIT,
-                () -> commandLine.setOut(writer).setErr(writer).execute(words),
+                () -> tool.setOut(writer).setErr(writer).execute(words),
                 () -> "raftkit " + String.join(" ", words) + ": " + output);
         Exit exit = new Exit(code, output.toString());
         note("    $ raftkit " + String.join(" ", words)
