@@ -50,7 +50,7 @@ final class Backup {
     }
 
     /** A backup that exited with 0 restores whole, whatever slips came before. Tried on a machine of its own. */
-    void requireWhole() {
+    void requireWhole() throws IOException {
         if (writes == null) {
             return;
         }

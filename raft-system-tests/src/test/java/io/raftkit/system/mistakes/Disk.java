@@ -17,7 +17,7 @@ final class Disk {
 
     private final Path path;
     private boolean isSuspect;
-    private boolean wasEmptied;
+
     private boolean hasLostNote;
 
     Disk(Path path) {
@@ -33,18 +33,13 @@ final class Disk {
         return isSuspect;
     }
 
-    /** Whether no data was left at some time since the cluster was last healthy. */
-    boolean wasEmptied() {
-        return wasEmptied;
-    }
-
     /** Whether the file that says that a replica is outvoted may be gone, while other data is left. */
     boolean hasLostNote() {
         return hasLostNote;
     }
 
-    void foundHealthy() {
-        wasEmptied = false;
+    boolean isEmpty() throws IOException {
+        return files("").isEmpty();
     }
 
     void empty() throws IOException {
@@ -94,9 +89,9 @@ final class Disk {
     }
 
     private void changed(String part) throws IOException {
-        boolean isEmpty = files("").isEmpty();
+        boolean isEmpty = isEmpty();
         isSuspect = !isEmpty && (isSuspect || !part.isEmpty());
-        wasEmptied |= isEmpty;
+
         hasLostNote = !isEmpty && (hasLostNote || part.equals("snapshots"));
     }
 
@@ -108,7 +103,7 @@ final class Disk {
     }
 
     /** The files in a part that are not empty, sorted by name. */
-    List<Path> files(String part) throws IOException {
+    private List<Path> files(String part) throws IOException {
         if (!Files.exists(path.resolve(part))) {
             return List.of();
         }

@@ -70,7 +70,7 @@ final class Operator {
         }
     }
 
-    void start(Server server, Flags flags) {
+    void start(Server server, Flags flags) throws IOException {
         boolean hasBegun = !oracle.acknowledged().isEmpty();
         server.start(hasBegun && site.setup().neverBootstraps() ? flags.neverBootstrap() : flags);
         server.refusal().ifPresent(cause -> refused(server.describe()));

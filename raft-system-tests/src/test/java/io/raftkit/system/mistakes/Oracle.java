@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /**
  * Judges the servers: either every acknowledged write is read back, or the product has refused or named the problem.
  *
- * <p>A name counts only if it fits. Wrong data that a server has served stays an open charge until a fitting risk is
+ * <p>A name counts only if it fits. Wrong data that a server has served counts as a fault until a fitting risk is
  * named, whatever else its health says meanwhile. A server that does not serve needs a cause that lasts: {@code
  * NO_LEADER} is none while a majority runs, so the oracle waits until it can read.
  */
@@ -43,6 +43,7 @@ final class Oracle {
 
     private final Site site;
     private final Set<String> acknowledged = new TreeSet<>();
+    private ClusterId lastHealthy = ClusterId.NONE;
     private int keys;
 
     Oracle(Site site) {
@@ -95,7 +96,8 @@ final class Oracle {
         acknowledge(key);
         for (Server server : site.members()) {
             requireRows(server, acknowledged);
-            server.disk().foundHealthy();
+            server.foundHealthy();
+            lastHealthy = server.cluster();
         }
     }
 
@@ -241,9 +243,9 @@ final class Oracle {
 
     /** Empty servers that may begin a cluster do so if no server with data runs. */
     private boolean hasBegunUnseen(Server server) {
-        return strangers(server).isEmpty()
-                && clusterOf(server).allMatch(each -> each.disk().wasEmptied())
-                && clusterOf(server).anyMatch(each -> each.flags().mayBootstrap());
+        return !server.cluster().equals(lastHealthy)
+                && strangers(server).isEmpty()
+                && clusterOf(server).anyMatch(Server::mayHaveFounded);
     }
 
     private Stream<Server> clusterOf(Server server) {

@@ -139,7 +139,7 @@ final class Plan {
     }
 
     Plan tryOut(Backup backup) {
-        return event("the backup must restore whole", backup::requireWhole);
+        return event("the backup must restore whole", members().get(0), any -> backup.requireWhole());
     }
 
     Plan judge() {

@@ -36,6 +36,8 @@ final class Server {
     private @Nullable RaftServer process;
     private @Nullable Throwable refusal;
     private boolean usesSqlite;
+    private boolean hasStartedEmpty;
+    private boolean mayHaveFounded;
 
     Server(NodeId id, Path root, Setup setup) {
         this.setup = setup;
@@ -85,12 +87,14 @@ final class Server {
     }
 
     /** Does nothing if the server runs, as a service manager would. If the start is refused, see {@link #refusal}. */
-    void start(Flags flags) {
+    void start(Flags flags) throws IOException {
         if (isRunning()) {
             return;
         }
         stop();
         usedFlags.add(flags);
+        hasStartedEmpty |= disk.isEmpty();
+        mayHaveFounded |= hasStartedEmpty && flags.mayBootstrap();
         try {
             process = builder(flags).start();
         } catch (RaftException e) {
@@ -164,6 +168,16 @@ final class Server {
 
     boolean mayHaveForgottenDifference() {
         return application.hasMiscalculated() && disk.hasLostNote();
+    }
+
+    /** Whether, since it was last healthy, it has started without any file, and with flags that may begin a cluster. */
+    boolean mayHaveFounded() {
+        return mayHaveFounded;
+    }
+
+    void foundHealthy() {
+        hasStartedEmpty = false;
+        mayHaveFounded = false;
     }
 
     boolean isReady() {
