@@ -116,7 +116,7 @@ record Manifest(Path file, long length) {
                 return at;
             }
             CRC32C crc = new CRC32C();
-            crc.update(block.array(), at + HEADER_BYTES - 1, 1 + count);
+            crc.update(block.slice(at + HEADER_BYTES - 1, 1 + count));
             if (Integer.rotateRight((int) crc.getValue(), MASK_ROTATION) + MASK_DELTA != block.getInt(at)) {
                 return at;
             }
