@@ -25,7 +25,7 @@ record HostLog(LogReport whole, Map<GroupId, LogReport> groups) {
     }
 
     /** Prints the summary, perhaps with the sizes of files and of the largest groups. Returns the exit code. */
-    int print(Output out, boolean isJson, boolean withSizes, StoredData beside) {
+    int print(Output out, boolean isJson, boolean withSizes, StoredStates beside) {
         if (isJson) {
             out.println(beside.addTo(json()));
         } else {

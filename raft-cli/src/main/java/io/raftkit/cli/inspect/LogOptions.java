@@ -50,10 +50,10 @@ final class LogOptions {
 
     /** Prints a report in the selected form, and returns the exit code. */
     int print(LogReport report, Output out) {
-        return print(report, new StoredData(), out);
+        return print(report, new StoredStates(), out);
     }
 
-    int print(LogReport report, StoredData beside, Output out) {
+    int print(LogReport report, StoredStates beside, Output out) {
         if (isJson) {
             out.println(beside.addTo(ReportJson.of(report)));
         } else {
@@ -63,8 +63,8 @@ final class LogOptions {
     }
 
     /** Verifies the snapshots and states of these logs, unless the options name only the directory of the log. */
-    StoredData verifyBeside(Collection<LogReport> logs) throws IOException {
-        StoredData beside = new StoredData();
+    StoredStates verifyBeside(Collection<LogReport> logs) throws IOException {
+        StoredStates beside = new StoredStates();
         beside.listSetAside(log());
         if (!log().equals(data)) {
             boolean isOfHost = LogInspection.isShared(log());

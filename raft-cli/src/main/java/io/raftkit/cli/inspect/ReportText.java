@@ -12,7 +12,7 @@ final class ReportText {
     private ReportText() {}
 
     /** Prints all but the segments. */
-    static void print(LogReport report, StoredData beside, Output out) {
+    static void print(LogReport report, StoredStates beside, Output out) {
         LogReport.Owner owner = report.owner();
         LogReport.Shape shape = report.shape();
         out.printLine("log of node %s, group %s, incarnation %s", owner.node(), owner.group(), owner.incarnation());
@@ -25,7 +25,7 @@ final class ReportText {
     }
 
     /** Prints an unfinished write and any damage, and then the verdict. */
-    static void printFindings(LogReport report, StoredData beside, Output out) {
+    static void printFindings(LogReport report, StoredStates beside, Output out) {
         if (report.unfinishedBytes() > 0) {
             out.printLine(
                     "%d bytes at the end are a write that was not finished: never acknowledged, no damage",

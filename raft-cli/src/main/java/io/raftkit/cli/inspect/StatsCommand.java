@@ -40,7 +40,7 @@ final class StatsCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Output out = Output.of(spec);
         if (options.isWholeHost()) {
-            return HostLog.read(options.log()).print(out, options.isJson(), true, new StoredData());
+            return HostLog.read(options.log()).print(out, options.isJson(), true, new StoredStates());
         }
         LogReport report = options.forEachBatch(this::count);
         if (options.isJson()) {

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Verifies the snapshots and states beside a log, and that the log continues one of them. */
-final class StoredData {
+final class StoredStates {
     private final List<LogReport.Damage> damages = new ArrayList<>();
     private final List<String> unverified = new ArrayList<>();
     private final List<Path> setAside = new ArrayList<>();
