@@ -9,7 +9,6 @@ import io.raftkit.server.setup.Explanation;
 import io.raftkit.server.setup.Spelling;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,7 +38,6 @@ public final class GivenSettings {
     private final Map<Setting<?>, Object> values = new LinkedHashMap<>();
     private final Set<Setting<?>> read = new HashSet<>();
     private final Set<Setting<?>> replaced = new LinkedHashSet<>();
-    private final Set<String> unknownVariables = new LinkedHashSet<>();
     private final RaftNodeBuilder node = RaftNode.builder();
     private Spelling spelling = Spelling.CODE;
 
@@ -124,10 +122,6 @@ public final class GivenSettings {
         spelling = value;
     }
 
-    void ignoreVariables(Collection<String> names) {
-        unknownVariables.addAll(names);
-    }
-
     boolean has(Setting<?> setting) {
         return values.containsKey(setting);
     }
@@ -160,10 +154,6 @@ public final class GivenSettings {
     /** The settings that were given in vain. */
     List<Explanation> withoutEffect() {
         List<Explanation> lines = new ArrayList<>();
-        if (!unknownVariables.isEmpty()) {
-            lines.add(Explanation.of(
-                    "ignoring variables of the environment that are no settings of a server: {}", unknownVariables));
-        }
         replaced.forEach(setting -> lines.add(Explanation.of("{} is replaced by a later setting", setting.named())));
         values.forEach((setting, value) -> {
             if (!read.contains(setting) && !value.equals(setting.initial())) {

@@ -10,10 +10,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads settings by name, from properties, the environment and flags. */
 public final class TextSources {
-
+    private static final Logger LOG = LoggerFactory.getLogger(TextSources.class);
     private static final String PROPERTIES = "raftkit.";
     private static final String VARIABLES = "RAFTKIT_";
 
@@ -108,7 +110,9 @@ public final class TextSources {
                 }
             }
         });
-        given.ignoreVariables(unknown);
+        if (!unknown.isEmpty()) {
+            LOG.warn("ignoring variables of the environment that are no settings of a server: {}", unknown);
+        }
     }
 
     public static void readArguments(GivenSettings given, List<String> arguments) {
