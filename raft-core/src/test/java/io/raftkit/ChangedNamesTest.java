@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
-import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.EventsDroppedException;
 import io.raftkit.error.NodeStoppedException;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
-import io.raftkit.runtime.VirtualCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.UndecidedException;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
-import io.raftkit.runtime.VirtualCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

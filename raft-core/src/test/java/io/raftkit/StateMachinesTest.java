@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.machines.Address;
 import io.raftkit.model.Bytes;
-import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import java.io.ByteArrayOutputStream;

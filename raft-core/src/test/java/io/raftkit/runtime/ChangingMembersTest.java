@@ -1,6 +1,6 @@
 package io.raftkit.runtime;
 
-import static io.raftkit.runtime.VirtualCluster.endpoint;
+import static io.raftkit.fixtures.VirtualCluster.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +10,7 @@ import io.raftkit.error.ConfigurationConflictException;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;

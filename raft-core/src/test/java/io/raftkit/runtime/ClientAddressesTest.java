@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;

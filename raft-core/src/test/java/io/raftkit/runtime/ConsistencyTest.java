@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;

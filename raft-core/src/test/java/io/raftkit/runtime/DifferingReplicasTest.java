@@ -8,6 +8,7 @@ import io.raftkit.Session;
 import io.raftkit.StateMachines;
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;

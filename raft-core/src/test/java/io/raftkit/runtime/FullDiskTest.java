@@ -6,6 +6,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.error.DiskFullException;
 import io.raftkit.error.RaftException;
 import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;

@@ -6,6 +6,7 @@ import io.raftkit.Consistency;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.error.StorageException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;

@@ -1,6 +1,6 @@
 package io.raftkit.runtime;
 
-import static io.raftkit.runtime.VirtualCluster.ELECTION_TIMEOUT;
+import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +10,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.ForwardingLoop;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeHealth.Cause;

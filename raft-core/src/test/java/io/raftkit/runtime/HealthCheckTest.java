@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.NodeHealth;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

@@ -10,6 +10,7 @@ import io.raftkit.consensus.CommandStamp;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.ResultTooLongException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;

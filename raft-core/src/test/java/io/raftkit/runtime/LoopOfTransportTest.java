@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.ForwardingLoop;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;

@@ -1,11 +1,12 @@
 package io.raftkit.runtime;
 
-import static io.raftkit.runtime.VirtualCluster.ELECTION_TIMEOUT;
+import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;

@@ -1,10 +1,11 @@
 package io.raftkit.runtime;
 
-import static io.raftkit.runtime.VirtualCluster.endpoint;
+import static io.raftkit.fixtures.VirtualCluster.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.consensus.Message;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;

@@ -9,6 +9,7 @@ import io.raftkit.Session;
 import io.raftkit.consensus.Message;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;

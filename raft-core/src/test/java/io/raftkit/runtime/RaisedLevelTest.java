@@ -1,6 +1,6 @@
 package io.raftkit.runtime;
 
-import static io.raftkit.runtime.VirtualCluster.endpoint;
+import static io.raftkit.fixtures.VirtualCluster.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +11,7 @@ import io.raftkit.Session;
 import io.raftkit.StateMachines;
 import io.raftkit.error.ConfigurationConflictException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.machines.Address;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;

@@ -1,12 +1,13 @@
 package io.raftkit.runtime;
 
-import static io.raftkit.runtime.VirtualCluster.ELECTION_TIMEOUT;
+import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.ForwardingLoop;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;

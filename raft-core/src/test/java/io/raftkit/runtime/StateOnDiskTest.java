@@ -7,6 +7,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.Session;
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;

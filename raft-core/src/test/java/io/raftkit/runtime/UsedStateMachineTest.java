@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.Session;
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.Codec;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
-import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;

@@ -2,12 +2,12 @@ package io.raftkit.runtime.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;

@@ -10,10 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
-import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.storage.mapdb.MapDbSharedLog;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.raftkit.system.stores;
 
-import static io.raftkit.runtime.VirtualCluster.endpoint;
+import static io.raftkit.fixtures.VirtualCluster.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
@@ -10,9 +10,9 @@ import io.raftkit.examples.filelog.FileSnapshots;
 import io.raftkit.examples.ondisk.RocksScores;
 import io.raftkit.examples.ondisk.Scores;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
-import io.raftkit.runtime.VirtualCluster;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.OutputStream;
