@@ -14,6 +14,7 @@ import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.recovery.Stores;
 import io.raftkit.server.Backups;
 import io.raftkit.server.RaftServer;
 import io.raftkit.snapshot.FileSnapshotStore;
@@ -104,9 +105,22 @@ class OfflineCommandsTest {
             assertThat(refused.output()).contains("was moved to another store");
             assertThat(refused.exitCode()).isEqualTo(1);
         }
-        assertThat(Tool.run("snapshot", "export", "--data", data.resolve("snapshots"), "--file", file)
-                        .exitCode())
-                .isZero();
+    }
+
+    @Test
+    void snapshotsThatWereMovedAloneAreRefusedUntilTheyAreMovedBack() throws IOException {
+        Path data = directory.resolve("data");
+        Backups.restore(snapshot("host:1"), data, new Endpoint(ID, "host:2"), (done, total) -> {});
+        Stores files = RaftServer.storesIn(data);
+        Stores other = files.withSnapshots(() -> FileSnapshotStore.open(directory.resolve("other")));
+        Object[] export = {"snapshot", "export", "--data", data, "--file", directory.resolve("copy.raft")};
+
+        files.moveTo(other, GroupId.DEFAULT, ID);
+        files.moveTo(other, GroupId.DEFAULT, ID);
+        assertThat(Tool.run(export).output()).contains("was moved to another store");
+
+        other.moveTo(files, GroupId.DEFAULT, ID);
+        assertThat(Tool.run(export).exitCode()).isZero();
     }
 
     @Test

@@ -489,7 +489,7 @@ public sealed interface Message
      * Asks for checksums of the results and events of entries: the leader asks its followers, and a member that it has
      * named asks the voters. Sent only to servers that support {@link Levels#REVISED_RULES}.
      *
-     * @param firstIndex the first entry of a run; or {@code lastIndex}, for the checksum of its run up to it
+     * @param firstIndex the first entry of a run; or {@code lastIndex} or the entry before it, for one checksum
      * @param lastIndex the last entry; below {@code firstIndex} to ask for none
      * @param difference what the leader has found about the receiver, until the receiver has confirmed it
      */

@@ -35,9 +35,12 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                     throw StoreMove.refusal(self, "the target's snapshots are not durable");
                 }
                 target.claim(group, self);
+                if (source.note().equals(Outvoted.MOVED) && !from.log.equals(to.log)) {
+                    throw StoreMove.refusal(self, "the source's snapshots were moved before: name their present store");
+                }
                 latest = copy(source, target, log);
                 // If the log stays, this may be a repetition after the node has run on the target.
-                note = from.log.equals(to.log) && source.note().isEmpty() ? target.note() : source.note();
+                note = from.log.equals(to.log) && markOf(source).isEmpty() ? markOf(target) : markOf(source);
                 target.saveNote(note);
             }
             try (SnapshotStore target = to.snapshots.get()) {
@@ -53,6 +56,25 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                             "the node was outvoted, and the target would forget that: implement"
                                     + " SnapshotStore.saveNote, or rebuild the state and take two snapshots");
                 }
+            }
+        }
+    }
+
+    private static Bytes markOf(SnapshotStore store) throws IOException {
+        return store.note().equals(Outvoted.MOVED) ? Bytes.EMPTY : store.note();
+    }
+
+    /** Keeps a node from starting on the old snapshots, if their store keeps notes. The last step of a move. */
+    void barSource() throws IOException {
+        if (from.snapshots.equals(to.snapshots)) {
+            return;
+        }
+        try (SnapshotStore source = from.snapshots.get();
+                SnapshotStore target = to.snapshots.get()) {
+            source.claim(group, self);
+            target.claim(group, self);
+            if (!source.equals(target) && !target.note().equals(Outvoted.MOVED)) { // or they were moved back since
+                source.saveNote(Outvoted.MOVED);
             }
         }
     }

@@ -39,6 +39,7 @@ final class StoreMove {
     private final Stores to;
     private final GroupId group;
     private final NodeId self;
+    private final SnapshotCopy snapshots;
 
     /** An open log, with its mark. */
     private final class OpenLog implements AutoCloseable {
@@ -82,19 +83,22 @@ final class StoreMove {
         this.to = to;
         this.group = group;
         this.self = self;
+        this.snapshots = new SnapshotCopy(from, to, group, self);
     }
 
     void run() throws IOException {
         LogMark.Moved bar;
         try (OpenLog source = new OpenLog(from)) {
             if (from.log.equals(to.log)) {
-                new SnapshotCopy(from, to, group, self).run(contentOf(source));
+                snapshots.run(contentOf(source));
+                snapshots.barSource();
                 return;
             }
             bar = LogMark.of(source.found) instanceof LogMark.Moved earlier ? earlier : copyAndBar(source);
         }
         requireStored(from, bar.encode());
         release(bar).ifPresent(state -> requireStored(to, state));
+        snapshots.barSource();
         LOG.info("{}/{}: the log is moved and verified, and its old copy is barred", group, self);
     }
 
@@ -114,7 +118,7 @@ final class StoreMove {
             target.write(mark.encode());
             copyEntries(source, target);
         }
-        new SnapshotCopy(from, to, group, self).run(log);
+        snapshots.run(log);
         try (OpenLog copy = new OpenLog(to)) {
             requireEqual(mark.encode(), copy.found.hardState(), "term and vote");
             compare(source, copy);

@@ -222,6 +222,30 @@ class OutvotedReplicaTest {
     }
 
     @Test
+    void aDifferenceWithoutAMajorityOutlastsRestartsUntilALaterRunDecides() throws IOException {
+        cluster.get(cluster.node("n3").snapshot());
+        restart("n3"); // it has no checksum of this run
+        spoil("n2");
+        cluster.get(cluster.node("n2").snapshot());
+        restart("n2");
+        for (String id : List.of("n1", "n2")) {
+            assertThat(health(id).reason()).contains("n1 and n2 differ", "no majority");
+            assertThat(health(id).isReady()).isTrue();
+        }
+
+        reachNextRun();
+
+        assertThat(health("n2").reason()).contains("n2 differs from n1 and n3", "n2 is outvoted");
+        cluster.get(cluster.node("n2").rebuildState());
+        assertAllHealthyWith("ab");
+    }
+
+    private void reachNextRun() {
+        IntStream.range(0, 256).forEach(i -> cluster.get(cluster.leader().propose(Bytes.EMPTY)));
+        cluster.pass(SECONDS);
+    }
+
+    @Test
     void withoutAMajorityTheOperatorMustNameTheSource() throws IOException {
         states.get("n1").restore(Bytes.utf8("other").asInputStream());
         spoil("n2");
@@ -318,8 +342,7 @@ class OutvotedReplicaTest {
             cluster.pass(SECONDS);
         }
         assertThat(health("n5").reason()).isEmpty();
-        IntStream.range(0, 256).forEach(i -> cluster.get(cluster.leader().propose(Bytes.EMPTY))); // to the next run
-        cluster.pass(SECONDS);
+        reachNextRun();
         spoil("n3", "n4", "n5");
 
         assertThat(health("n1").reason()).startsWith("n1 differs from n3, n4 and n5");

@@ -20,6 +20,7 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.model.Suffrage;
 import io.raftkit.recovery.Survivor;
+import io.raftkit.runtime.session.ImportedState;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -134,6 +135,14 @@ class StoreCheckTest {
     @AfterEach
     void close() {
         cluster.close();
+    }
+
+    @Test
+    void theStateOfANodeIsNoSourceOfAnImport() {
+        TextOnDisk state = new TextOnDisk(new Shard(true).fill(5, 5).disk);
+
+        assertThatThrownBy(() -> ImportedState.write(state, new MemorySnapshotStore(), 0))
+                .hasMessageContaining("whose log may have later writes");
     }
 
     /** The other cluster is before the log, within it with the same term, or beyond it. */

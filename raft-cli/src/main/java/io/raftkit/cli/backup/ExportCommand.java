@@ -1,6 +1,5 @@
 package io.raftkit.cli.backup;
 
-import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Snapshot;
@@ -9,8 +8,6 @@ import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.storage.mapdb.LogInspection;
-import io.raftkit.storage.mapdb.LogReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,7 +75,6 @@ final class ExportCommand implements Callable<Integer> {
         Path log = data.resolve("log");
         Optional<Path> newest = SnapshotArchive.newest(directory);
         if (newest.isPresent()) {
-            requireNotMoved(log, directory);
             return copy(newest.get(), Files.isDirectory(log) ? List.of(LATER_WRITES) : List.of());
         }
         if (!Files.isDirectory(log)) {
@@ -88,24 +84,6 @@ final class ExportCommand implements Callable<Integer> {
                 .orElseThrow(() -> new IOException("there is no snapshot in " + directory + ", and only the application"
                         + " can compute its state from the log: start the server, and use 'raftkit backup'"));
         return exportState(new LogState(log, machine));
-    }
-
-    /** A move leaves the old snapshots behind, and marks only the log. */
-    private static void requireNotMoved(Path log, Path snapshots) throws IOException {
-        LogReport report;
-        try {
-            report = LogInspection.of(log);
-        } catch (StorageException e) {
-            return; // the snapshot is needed most when the log is lost
-        }
-        try {
-            ServerDirectory.requireInUse(report);
-        } catch (StorageException e) {
-            throw new IOException(
-                    e.getMessage() + ". The snapshots may be out of date too: use 'raftkit backup', or"
-                            + " export them all the same with --data " + snapshots,
-                    e);
-        }
     }
 
     private int exportOf(GroupId name) throws IOException {

@@ -256,7 +256,7 @@ final class HttpAccess implements ClusterAccess {
             return exchange("POST", "/members/" + id + "/" + how, "");
         } catch (Refusal e) {
             boolean isUnknown = e.status == HttpURLConnection.HTTP_BAD_REQUEST && e.code == null;
-            throw isUnknown ? new IOException("upgrade " + server + " and node " + id + " to RaftKit 0.4.0 first") : e;
+            throw isUnknown ? new IOException("this needs RaftKit 0.4.0 both at " + server + " and at node " + id) : e;
         }
     }
 

@@ -9,10 +9,14 @@ import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
+import io.raftkit.model.NodeId;
 import io.raftkit.runtime.StoreCheck;
+import io.raftkit.runtime.state.Outvoted;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ErrorText;
+import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.snapshot.SnapshotArchive;
+import io.raftkit.spi.SnapshotStore;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.MapDbState;
 import io.raftkit.storage.rocksdb.RocksDbState;
@@ -91,6 +95,13 @@ final class StoredStates {
                 if (Files.exists(file)) { // otherwise the server has replaced it meanwhile
                     damages.add(new LogReport.Damage(file, 0, ErrorText.of(e)));
                 }
+            }
+        }
+        try (SnapshotStore store = FileSnapshotStore.open(directory)) {
+            if (!store.note().equals(Outvoted.MOVED)) {
+                Outvoted.of(NodeId.of("it"), store.note(), covered)
+                        .ifPresent(mark -> unverified.add(
+                                "the state was outvoted: " + mark.difference().description()));
             }
         }
         return covered;

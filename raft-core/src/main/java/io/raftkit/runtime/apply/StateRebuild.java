@@ -114,9 +114,8 @@ public final class StateRebuild {
         }
         boolean isMarked = trust.isOutvoted() || !trust.majority().isEmpty(); // a damaged mark names no majority
         if (!isUnderWay && source == null && !isMarked && trust.damage() == null) {
-            throw new InvalidRequestException(
-                    settings + " is neither outvoted nor damaged. To replace its state anyway,"
-                            + " name a member whose state is right (--from)");
+            throw new InvalidRequestException("no majority is known that has outvoted " + settings + ". To replace its"
+                    + " state anyway, name a member whose state is right (--from)");
         }
         waiting.add(answer);
         begin(source);

@@ -13,6 +13,9 @@ final class Mismatch {
     /** The most members that a description lists on each side, so that it fits into a line and a message. */
     private static final int MAX_NAMES = 5;
 
+    /** Part of the protocol, because a difference has no field for it. */
+    private static final String UNDECIDED = ", and no majority shows which is right";
+
     final long firstIndex;
     final long lastIndex;
     private final Map<NodeId, Long> checksums = new TreeMap<>(Comparator.comparing(NodeId::value));
@@ -53,14 +56,25 @@ final class Mismatch {
     List<ReplicaDifference> verdict() {
         List<NodeId> compared = compared();
         List<NodeId> majority = largestGroup();
-        String where = " in the results or events of entries " + firstIndex + " to " + lastIndex;
+
         if (2 * majority.size() <= compared.size()) {
-            return name(compared, list(compared) + " differ" + where + ", and no majority shows which is right");
+            return name(compared, list(compared) + " differ" + where() + UNDECIDED);
         }
-        List<NodeId> minority =
-                compared.stream().filter(id -> !majority.contains(id)).toList();
+        return against(compared.stream().filter(id -> !majority.contains(id)).toList(), majority);
+    }
+
+    List<ReplicaDifference> against(List<NodeId> minority, List<NodeId> majority) {
         String verb = minority.size() == 1 ? " differs from " : " differ from ";
-        return name(minority, list(minority) + verb + list(majority) + where);
+        return name(minority, list(minority) + verb + list(majority) + where());
+    }
+
+    /** Whether a verdict has named all that were compared. */
+    static boolean isUndecided(ReplicaDifference difference) {
+        return difference.description().endsWith(UNDECIDED);
+    }
+
+    private String where() {
+        return " in the results or events of entries " + firstIndex + " to " + lastIndex;
     }
 
     private List<ReplicaDifference> name(List<NodeId> members, String description) {

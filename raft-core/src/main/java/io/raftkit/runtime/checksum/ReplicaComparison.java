@@ -153,7 +153,7 @@ public final class ReplicaComparison {
         offer(() -> {
             ReplicaDifference told = request.difference();
             if (told != null && trust.difference() == null && told.node().equals(settings.self())) {
-                named(told);
+                trust.named(told);
                 reporter.replicasDiffer(List.of(told));
             }
             if (!request.equals(FirstStateComparison.REQUEST) || !takesPart()) {
@@ -169,7 +169,8 @@ public final class ReplicaComparison {
         ReplicaDifference own = trust.difference();
         long first = request.firstIndex();
         long last = request.lastIndex();
-        if (own != null || last < first || !takesPart()) {
+        boolean mayConfirm = !trust.isOutvoted() && (poll == null || !poll.isConfirming());
+        if ((Poll.asksToConfirm(request) && !mayConfirm) || last < first || !takesPart()) {
             return new ChecksumsResponse(first, last, Bytes.EMPTY, version, own);
         }
         if (checksums.lastApplied() < last) {
@@ -180,7 +181,7 @@ public final class ReplicaComparison {
         for (long end = first - 1 + RUN; runs.hasRemaining(); end += RUN) {
             runs.putLong(checksums.at(Math.min(end, last)));
         }
-        return new ChecksumsResponse(first, last, Bytes.wrap(runs.array()), version, null);
+        return new ChecksumsResponse(first, last, Bytes.wrap(runs.array()), version, own);
     }
 
     /** Takes a follower's response. From any thread. */
@@ -196,46 +197,45 @@ public final class ReplicaComparison {
             });
         } else if (response.runs() <= MAX_RUNS) {
             offer(() -> {
-                Poll open = poll;
-                if (open != null && open.isAnsweredBy(response)) {
-                    count(open, from, response);
+                if (poll != null) {
+                    poll.count(from, response, asLeader.checksum(response, 0)).ifPresent(this::decided);
                 }
                 asLeader.onResponse(from, response);
             });
         }
     }
 
-    private void named(ReplicaDifference difference) {
-        trust.named(difference);
-        if (settings.mayBeOutvoted()) {
-            poll = new Poll(checksums, difference, firstStates.ours());
+    /** Also after a restart, which the naming outlasts. */
+    private void pollIfNamed() {
+        ReplicaDifference own = trust.difference();
+        if (poll == null && own != null && settings.mayBeOutvoted() && !trust.isOutvoted()) {
+            poll = new Poll(checksums, peers, own, firstStates.ours());
             askVoters(poll);
         }
     }
 
     private void askVoters(Poll open) {
-        if (open.equals(poll) && trust.difference() != null) {
-            RequestChecksums request = open.request();
-            peers.members().stream()
-                    .filter(id -> peers.features() >= Levels.REVISED_RULES && !open.hasAnswerOf(id))
-                    .forEach(id -> {
-                        if (open.needsFirstStateOf(id)) {
-                            peers.send(id, FirstStateComparison.REQUEST);
-                        }
-                        peers.send(id, request);
-                    });
+        if (open.equals(poll)) {
+            open.round();
             apply.schedule(roundNanos, () -> execute(() -> askVoters(open)));
         }
     }
 
-    private void count(Poll open, NodeId from, ChecksumsResponse response) {
-        open.add(from, asLeader.checksum(response, 0));
-        open.majority(peers.configuration()).ifPresent(majority -> {
-            poll = null;
-            trust.outvoted(majority);
-            inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
-            storeMarkLater();
-        });
+    private void decided(Poll.Verdict verdict) {
+        if (verdict.majority().isEmpty()) {
+            try {
+                trust.accept();
+                poll = null;
+                LOG.info("{} agrees with a majority of the voters", settings);
+            } catch (IOException e) {
+                LOG.info("{} cannot delete the note on its state: {}", settings, e.toString());
+            }
+            return;
+        }
+        poll = null;
+        trust.outvoted(verdict.difference(), verdict.majority());
+        inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
+        storeMarkLater();
     }
 
     private void storeMarkLater() {
@@ -306,6 +306,7 @@ public final class ReplicaComparison {
             }
             try {
                 task.run();
+                pollIfNamed();
                 ofFollowers = asLeader.differences();
             } catch (RuntimeException | AssertionError | LinkageError e) {
                 hasFailed = true;
@@ -328,7 +329,7 @@ public final class ReplicaComparison {
 
         @Override
         public void found(List<ReplicaDifference> verdict) {
-            verdict.stream().filter(each -> each.node().equals(settings.self())).forEach(each -> named(each));
+            verdict.stream().filter(each -> each.node().equals(settings.self())).forEach(trust::named);
             reporter.replicasDiffer(verdict);
         }
 

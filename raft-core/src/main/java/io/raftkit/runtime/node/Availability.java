@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Availability {
     /** How to go on when most members have lost their data. */
-    public static final String AFTER_LOST_MAJORITY = "run 'raftkit recover' on a directory that still has data, or"
+    public static final String AFTER_LOST_MAJORITY = "run 'raftkit recover' on a directory that still has data,"
+            + " restore a backup, or remove neverBootstrap if it is set and"
             + " restart all members with empty directories to begin an empty cluster (docs/RECOVERY.md)";
 
     private final NodeSettings settings;

@@ -1,5 +1,6 @@
 package io.raftkit.runtime.session;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Incarnation;
@@ -29,6 +30,10 @@ public final class ImportedState {
     /** Writes the state without sessions, as the snapshot of a cluster that has never run. */
     public static Snapshot write(StateMachine machine, SnapshotStore store, long timestamp) throws IOException {
         ApplicationState application = ApplicationState.of(machine);
+        if (isOfNode(application)) {
+            throw new IOException("this state belongs to a node, whose log may have later writes: start its cluster,"
+                    + " and use Backups.save or 'raftkit backup'");
+        }
         Levels levels = new Levels(Levels.NEWEST, application.captureAllParts());
         List<Member> members = List.of(new Member(NodeId.of("import"), "import", new Incarnation(UUID.randomUUID())));
         Configuration configuration = new Configuration(ClusterId.of(members), members, List.of(), 0, levels);
@@ -43,6 +48,14 @@ public final class ImportedState {
                 capture.writeTo(target);
             }
             return writer.commit();
+        }
+    }
+
+    private static boolean isOfNode(ApplicationState application) {
+        try {
+            return StatePosition.of(application) != null;
+        } catch (StorageException e) {
+            return false; // the user has committed a position of their own
         }
     }
 }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   state        hands over   takes snapshots   gives them   ends by
- *   named        no           yes               as leader    a restart, or as below
+ *   named        no           yes               as leader    a majority that agrees, or as below
  *   outvoted     yes          yes               no           a member's snapshot, or the operator
  *   damaged      yes          no                yes          a member's snapshot, which it fetches by itself
  *   rebuilding   yes          no                as above
@@ -45,6 +45,9 @@ public final class StateTrust {
     private volatile boolean isUnusable;
     private volatile boolean isRebuilding;
 
+    /** Whether an operator has asked to replace the state. */
+    private boolean isDiscarded;
+
     /** Earlier snapshots are of a state that has differed. */
     private volatile long replacedAt;
 
@@ -64,11 +67,11 @@ public final class StateTrust {
         startIndex = index;
         try {
             Outvoted.in(settings.self(), store.note()).ifPresent(found -> {
-                replacedAt = found.replacedAt();
+                replacedAt = found.appliesTo(index) ? 0 : found.replacedAt();
                 if (found.appliesTo(index)) {
                     difference = found.difference();
                     // A mark that has returned must also cover the snapshots to come.
-                    mark = new Outvoted(found.difference(), found.majority(), 0);
+                    mark = new Outvoted(found.difference(), found.isDecided(), found.majority(), 0);
                     isMarkStored = found.replacedAt() == 0;
                     storeMark();
                 }
@@ -86,13 +89,21 @@ public final class StateTrust {
 
     public void named(ReplicaDifference found) {
         difference = found;
+        if (settings.mayBeOutvoted()) {
+            setMark(new Outvoted(found, false, List.of(), 0));
+        }
+    }
+
+    private void setMark(Outvoted next) {
+        isMarkStored = false;
+        mark = next;
+        storeMark();
     }
 
     /** Marks this node, which was named. */
-    public void outvoted(List<NodeId> majority) {
-        isMarkStored = false;
-        mark = new Outvoted(Objects.requireNonNull(difference), majority, 0);
-        storeMark();
+    public void outvoted(ReplicaDifference found, List<NodeId> majority) {
+        difference = found;
+        setMark(new Outvoted(found, true, majority, 0));
         consequences().ifPresent(text -> LOG.error("{}", text));
     }
 
@@ -116,7 +127,8 @@ public final class StateTrust {
     }
 
     public boolean isOutvoted() {
-        return mark != null && settings.mayBeOutvoted();
+        Outvoted present = mark;
+        return present != null && present.isDecided() && settings.mayBeOutvoted();
     }
 
     /** The voters that have outvoted this node, if any. */
@@ -161,6 +173,7 @@ public final class StateTrust {
 
     public void rebuilding(boolean isUnderWay) {
         isRebuilding = isUnderWay;
+        isDiscarded = isUnderWay && damage == null;
     }
 
     /** Whether another voter should lead. */
@@ -197,11 +210,11 @@ public final class StateTrust {
 
     /** The state is now that of another member's snapshot. */
     public void replaced(long index) {
-        ReplicaDifference former = difference;
-        if (former != null) {
+        if (difference != null || isDiscarded) {
+            isDiscarded = false;
             replacedAt = index;
             // If this fails, the next start finds the old mark, and the operator repeats the command.
-            var unused = tryToSave(new Outvoted(former, majority(), index));
+            var unused = tryToSave(ofOlderSnapshots());
         }
         damage = null;
         isUnusable = false;
@@ -211,10 +224,14 @@ public final class StateTrust {
     /** The operator has declared the state right. */
     public void accept() throws IOException {
         if (mark != null) {
-            store.saveNote(Bytes.EMPTY);
-            replacedAt = 0;
+            store.saveNote(replacedAt == 0 ? Bytes.EMPTY : ofOlderSnapshots().encode());
         }
         forgetDifference();
+    }
+
+    private Outvoted ofOlderSnapshots() {
+        String text = settings.self() + " had this state before it was replaced at entry " + replacedAt;
+        return new Outvoted(new ReplicaDifference(settings.self(), 1, replacedAt, text), true, majority(), replacedAt);
     }
 
     private void forgetDifference() {

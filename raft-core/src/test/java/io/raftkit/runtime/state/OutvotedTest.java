@@ -25,6 +25,7 @@ class OutvotedTest {
     private static Outvoted mark(long replacedAt) {
         return new Outvoted(
                 new ReplicaDifference(N1, 257, 512, "n1 differs"),
+                true,
                 List.of(NodeId.of("n2"), NodeId.of("n3")),
                 replacedAt);
     }
@@ -63,6 +64,17 @@ class OutvotedTest {
         assertThat(startingAt(900, store).mayGive(snapshotAt(800))).isFalse();
         assertThat(startingAt(800, store).isOutvoted()).isTrue();
         assertThat(startingAt(1200, store).isOutvoted()).isTrue();
+    }
+
+    @Test
+    void aRebuildOnRequestAlsoBarsTheSnapshotsOfAStateThatWasNeverNamed() {
+        MemorySnapshotStore store = new MemorySnapshotStore();
+        StateTrust trust = startingAt(800, store);
+        trust.rebuilding(true);
+        trust.replaced(900);
+
+        assertThat(startingAt(900, store).isBeyondDoubt()).isTrue();
+        assertThat(startingAt(800, store).isOutvoted()).isTrue();
     }
 
     private static Snapshot snapshotAt(long index) {
