@@ -36,7 +36,8 @@ public final class RestoredMembers {
         return new Configuration(ClusterId.NONE, waiting, List.of(), former.leaseMillis(), former.levels());
     }
 
-    static boolean areIn(Configuration configuration) {
+    /** Whether this is the configuration of a restored backup. */
+    public static boolean areIn(Configuration configuration) {
         return configuration.clusterId().equals(ClusterId.NONE)
                 && !configuration.members().isEmpty();
     }
@@ -52,7 +53,7 @@ public final class RestoredMembers {
     }
 
     /** Whether a cluster begins from the same backup as a server with this configuration, or both from none. */
-    static boolean haveSameBackup(Configuration stored, ClusterId cluster) {
+    public static boolean haveSameBackup(Configuration stored, ClusterId cluster) {
         boolean isRestored = (cluster.value().getMostSignificantBits() & VERSION_BITS) == VERSION;
         return areIn(stored)
                 ? isRestored && cluster.value().getLeastSignificantBits() == fingerprint(stored)

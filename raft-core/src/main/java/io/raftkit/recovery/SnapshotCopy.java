@@ -1,5 +1,6 @@
 package io.raftkit.recovery;
 
+import io.raftkit.consensus.RestoredMembers;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
@@ -87,6 +88,13 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
     /** Whether the node has left this snapshot behind in an earlier move. */
     private boolean isOwn(Snapshot left, List<Snapshot> all, RecoveredLog log) {
         Configuration configuration = left.metadata().configuration();
+        if (RestoredMembers.areIn(configuration)) {
+            // It names neither cluster nor incarnation. Behind the log, it is never restored, whichever backup it is.
+            return left.index() < log.base().index()
+                    || all.stream()
+                            .map(each -> each.metadata().configuration().clusterId())
+                            .anyMatch(cluster -> RestoredMembers.haveSameBackup(configuration, cluster));
+        }
         boolean isOfCluster = all.stream()
                 .anyMatch(each -> each.metadata().configuration().clusterId().equals(configuration.clusterId()));
         return left.index() <= log.lastIndex() && (isOfCluster || configuration.names(self, log.incarnation()));

@@ -11,6 +11,7 @@ import io.raftkit.fixtures.ManualLoop;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;
@@ -181,6 +182,28 @@ class StoreMoveTest {
     }
 
     @Test
+    void targetMayHaveTheBackupFromWhichTheClusterBeganButNoOther() throws Exception {
+        fill("mapdb", BASE);
+        // See RestoredMembers: the backup's fingerprint, here 1, stands for the incarnations and ends the cluster id.
+        List<Member> restored = List.of(new Member(N1, "a", new Incarnation(new UUID(0, 1))));
+        List<Member> ofOtherBackup = List.of(new Member(N1, "a", new Incarnation(new UUID(0, 2))));
+        addSnapshot("own", BASE, new Configuration(ClusterId.NONE, restored));
+        addSnapshot("other", BASE, new Configuration(ClusterId.NONE, ofOtherBackup));
+        for (long index = 3; index <= 4; index++) {
+            addSnapshot(
+                    "mapdb",
+                    new LogId(VOTE.term(), index),
+                    new Configuration(new ClusterId(new UUID(0x8000, 1)), restored));
+        }
+        Content original = content("mapdb");
+
+        assertThatThrownBy(() -> move("mapdb", "other")).hasMessageContaining("snapshots of another log");
+        move("mapdb", "own");
+
+        assertThat(content("own").snapshots()).startsWith(original.snapshots().get(0));
+    }
+
+    @Test
     void logAndSnapshotsMoveSeparately() throws Exception {
         fill("mapdb", BASE);
         Content original = content("mapdb");
@@ -286,18 +309,23 @@ class StoreMoveTest {
     }
 
     private void fill(String name, LogId base) throws IOException {
-        try (LogStore log = log(name);
-                SnapshotStore snapshots = snapshots(name)) {
+        try (LogStore log = log(name)) {
             Configuration alone = Configuration.bootstrap(
                     List.of(new Member(N1, "a", recover(log).incarnation())));
             var unused = log.reset(base);
+            addSnapshot(name, BASE, alone);
+        }
+        append(name, VOTE);
+    }
+
+    private void addSnapshot(String name, LogId last, Configuration configuration) throws IOException {
+        try (SnapshotStore snapshots = snapshots(name)) {
             snapshots.claim(GroupId.DEFAULT, N1);
-            try (SnapshotStore.Writer writer = snapshots.begin(new SnapshotMetadata(BASE, 1, alone, 0))) {
+            try (SnapshotStore.Writer writer = snapshots.begin(new SnapshotMetadata(last, 1, configuration, 0))) {
                 writer.output().write(42);
                 writer.commit();
             }
         }
-        append(name, VOTE);
     }
 
     private void append(String name, HardState state) {
