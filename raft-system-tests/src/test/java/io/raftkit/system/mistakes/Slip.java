@@ -116,7 +116,10 @@ enum Slip {
                 start.server(), each -> {
                     each.stop();
                     boolean isVerified = !part.isEmpty() && !each.disk().isSuspect() && !each.usesSqlite();
-                    operator.site().note("    " + each.disk().damage(part, plan.dice()));
+                    String damage = each.disk().damage(part, plan.dice());
+                    operator.site().note("    " + damage);
+                    isVerified &=
+                            !damage.endsWith(".raft is deleted"); // in the manual's list of what cannot be noticed
                     isSound.set(operator.site()
                                     .raftkit(
                                             "storage verify --data", each.disk().path())
