@@ -133,14 +133,15 @@ class CrashPointsTest {
                 path, MapDbOptions.defaults().withSegmentBytes(SEGMENT_BYTES).withVolumes(new Recorder(isRecording)));
     }
 
-    private RecoveredLog recover(LogStore store) {
+    /** The timers of a loop keep its stores in memory, so each of the many crashes needs its own. */
+    private static RecoveredLog recover(LogStore store, ManualLoop loop) {
         return store.recover(new LogStore.Context(GroupId.DEFAULT, Harness.N1, loop));
     }
 
     @BeforeEach
     void record() {
         MapDbLogStore store = open(directory, true);
-        recover(store);
+        recover(store, loop);
         states.add(new State(HardState.INITIAL, LogId.ZERO, List.of()));
         points.clear(); // OwnershipTest covers the creation of a store
         for (int term = 1; term <= 4; term++) {
@@ -216,7 +217,7 @@ class CrashPointsTest {
         Harness.change(crashed, image);
         State expected = states.get(state);
         try (MapDbLogStore store = open(crashed, false)) {
-            RecoveredLog log = recover(store);
+            RecoveredLog log = recover(store, new ManualLoop());
             long base = log.base().index();
             assertThat(log.hardState()).as(what).isEqualTo(expected.hardState());
             assertThat(log.lastIndex()).as(what).isEqualTo(expected.last().index());
@@ -287,7 +288,7 @@ class CrashPointsTest {
             image.remove(oldest);
             Harness.restore(crashed, image);
             try (MapDbLogStore store = open(crashed, false)) {
-                RecoveredLog log = recover(store);
+                RecoveredLog log = recover(store, new ManualLoop());
                 assertThat(log.lastIndex()).isEqualTo(now().last().index());
                 assertThat(log.hardState()).isEqualTo(now().hardState());
             }
