@@ -1,4 +1,4 @@
-/** The treatment of damaged files that logs, snapshots and states share. */
+/** Internal: the treatment of damaged files that logs, snapshots and states share. */
 @NullMarked
 package io.raftkit.damage;
 

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
@@ -99,9 +100,13 @@ class OutvotedReplicaTest {
     /** Gives these members the same wrong state, which the next command shows. */
     private void spoil(String... ids) throws IOException {
         for (String id : ids) {
-            states.get(id).restore(Bytes.utf8("wrong").asInputStream());
+            state(id).restore(Bytes.utf8("wrong").asInputStream());
         }
         write("b");
+    }
+
+    private Text state(String id) {
+        return Objects.requireNonNull(states.get(id));
     }
 
     private NodeHealth health(String id) {
@@ -111,7 +116,7 @@ class OutvotedReplicaTest {
     private void assertAllHealthyWith(String text) {
         cluster.pass(SECONDS);
         for (String id : IDS) {
-            assertThat(states.get(id).text()).as(id).isEqualTo(text);
+            assertThat(state(id).text()).as(id).isEqualTo(text);
             assertThat(health(id).reason()).isEmpty();
             assertThat(cluster.node(id).risks())
                     .allMatch(risk -> isOnDisk && risk.description().contains("no durable log"));
@@ -218,7 +223,7 @@ class OutvotedReplicaTest {
                 .hasCauseInstanceOf(UnreachableException.class)
                 .hasMessageContaining("n2 keeps its state");
         write("c");
-        assertThat(states.get("n2").text()).isEqualTo("abc");
+        assertThat(state("n2").text()).isEqualTo("abc");
     }
 
     @Test
@@ -247,7 +252,7 @@ class OutvotedReplicaTest {
 
     @Test
     void withoutAMajorityTheOperatorMustNameTheSource() throws IOException {
-        states.get("n1").restore(Bytes.utf8("other").asInputStream());
+        state("n1").restore(Bytes.utf8("other").asInputStream());
         spoil("n2");
         assertThatThrownBy(() -> cluster.get(cluster.node("n2").rebuildState())).hasMessageContaining("--from");
 
@@ -262,7 +267,8 @@ class OutvotedReplicaTest {
     void aRequestDuringTheRestoreBeginsNoSecondRebuild() {
         assumeTrue(isOnDisk, "only that state has a hook");
         List<CompletableFuture<Long>> repeated = new ArrayList<>();
-        disks.get("n3").duringRestore = () -> repeated.add(cluster.node("n3").rebuildState(NodeId.of("n1")));
+        Objects.requireNonNull(disks.get("n3")).duringRestore =
+                () -> repeated.add(cluster.node("n3").rebuildState(NodeId.of("n1")));
 
         repeated.add(cluster.node("n3").rebuildState(NodeId.of("n1")));
         cluster.get(repeated.get(0));
@@ -291,14 +297,14 @@ class OutvotedReplicaTest {
         start("n3");
         cluster.pass(SECONDS.multipliedBy(4));
 
-        assertThat(states.get("n3").text()).doesNotContain("wrong");
+        assertThat(state("n3").text()).doesNotContain("wrong");
         assertThat(health("n1").reason())
                 .contains("n3 cannot catch up", "release the snapshot with 'raftkit member accept n1'");
 
         cluster.get(cluster.node("n1").acceptState());
         cluster.pass(SECONDS);
         write("d");
-        assertThat(states.get("n3").text()).startsWith("wrongb").endsWith("d");
+        assertThat(state("n3").text()).startsWith("wrongb").endsWith("d");
     }
 
     @Test
@@ -306,15 +312,15 @@ class OutvotedReplicaTest {
         spoil("n3");
         leaveBehind("n3");
         start("n3");
-        assertAllHealthyWith(states.get("n1").text());
+        assertAllHealthyWith(state("n1").text());
         restart("n3");
-        assertAllHealthyWith(states.get("n1").text());
+        assertAllHealthyWith(state("n1").text());
     }
 
     @Test
     void anAcceptedStateStaysAcceptedAfterARestart() throws IOException {
         spoil("n3");
-        states.get("n3").restore(Bytes.utf8("ab").asInputStream());
+        state("n3").restore(Bytes.utf8("ab").asInputStream());
 
         cluster.get(cluster.node("n3").acceptState());
         write("c");

@@ -6,6 +6,7 @@ import io.raftkit.testkit.files.CrashFileSystem;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,8 +53,8 @@ class EmptyLeavesTest {
     void aMapIsDrainedFromBothEndsAtEachLevel(int level) throws IOException {
         States.commit(state, level);
         for (long taken = 0; taken < COUNT / 2; taken++) {
-            assertThat(map.pollFirstEntry().getValue()).isEqualTo(taken - 1);
-            assertThat(map.pollLastEntry().getValue()).isEqualTo(COUNT - taken);
+            assertThat(Objects.requireNonNull(map.pollFirstEntry()).getValue()).isEqualTo(taken - 1);
+            assertThat(Objects.requireNonNull(map.pollLastEntry()).getValue()).isEqualTo(COUNT - taken);
         }
         assertThat(decoded / COUNT).isLessThan(20);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.testkit.files.CrashFileSystem;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.mapdb.BTreeMap;
@@ -29,7 +30,7 @@ class MapDifferencesTest {
 
         assertThat(map.tailMap("c").higherKey("a")).isNull();
         assertThat(map.tailMap("c").descendingMap().lowerKey("a")).isNull();
-        assertThat(map.descendingMap().comparator()).isSameAs(map.comparator());
+        assertThat(Objects.requireNonNull(map.descendingMap()).comparator()).isSameAs(map.comparator());
         assertThatThrownBy(map.tailMap("c").descendingMap()::descendingMap).isInstanceOf(NullPointerException.class);
     }
 

@@ -65,7 +65,8 @@ final class SettingsTable {
     /** The names in the text from these words to the end of the section. */
     List<String> namesAfter(String words) {
         assertThat(section).contains(words);
-        return namesIn(section.substring(section.indexOf(words) + words.length()));
+        return namesIn(
+                section.substring(section.indexOf(words) + words.length()).split("\n\n", 2)[0]);
     }
 
     private static List<String> namesIn(String text) {

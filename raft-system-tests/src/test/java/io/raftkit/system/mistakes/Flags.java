@@ -5,7 +5,7 @@ import io.raftkit.server.RaftServerBuilder;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The settings by which a server finds its cluster: {@code join}, or else {@code members}. */
+/** The settings by which a server finds its cluster: those to join, or else its first members. */
 record Flags(boolean joins, List<Server> listed, boolean neverBootstraps) {
     static Flags members(List<Server> all) {
         return new Flags(false, List.copyOf(all), false);

@@ -23,7 +23,7 @@ final class Scenario {
     }
 
     static Procedure firstProcedure(long seed) {
-        return Procedure.values()[Math.floorMod(seed, Procedure.values().length)];
+        return List.of(Procedure.values()).get(Math.floorMod(seed, Procedure.values().length));
     }
 
     /** Returns the journal. A failure has it in its message, with the command that replays the seed. */

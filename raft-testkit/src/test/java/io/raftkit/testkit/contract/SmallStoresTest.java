@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -95,7 +96,7 @@ class SmallStoresTest {
             List<LogEntry> found = new ArrayList<>();
             long bytes = 0;
             for (long index = after + 1; index <= upTo && rows.containsKey(key(index)); index++) {
-                LogEntry entry = rows.get(key(index));
+                LogEntry entry = Objects.requireNonNull(rows.get(key(index)));
                 bytes += entry.sizeBytes();
                 if (bytes > maxBytes && !found.isEmpty()) {
                     break;
