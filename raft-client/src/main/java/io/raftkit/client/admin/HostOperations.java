@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public final class HostOperations {
 
     /** A move that runs or has failed. */
     public record Move(NodeId target, CompletableFuture<Void> result) {}
+
+    private static final int POLL_MILLIS = 50;
+
+    /** Longer than the default time of listening, and shorter than the time for which clients wait. */
+    private static final int MAX_POLLS = 60;
 
     private final RaftHost host;
     private final Workers workers;
@@ -133,17 +139,28 @@ public final class HostOperations {
         CompletableFuture<?> check = GroupRules.find(group, strangers, others)
                 .thenAccept(found -> GroupRules.requireFreeName(group, ids, found));
         return workers.run(group, check, () -> {
-            RaftNode node = host.node(group)
-                    .orElseGet(() -> host.group(group).members(members).start());
-            List<NodeId> present = members(group);
-            if (!present.isEmpty() && !present.equals(ids)) {
-                throw GroupRules.otherMembers(group, present);
-            }
-            NodeHealth health = node.health();
-            if (!health.isLive()) {
-                throw FailureCode.GROUP_EXISTS.failure("group " + group + " exists, but " + health.reason());
-            }
-        });
+                    RaftNode node = host.node(group)
+                            .orElseGet(() -> host.group(group).members(members).start());
+                    List<NodeId> present = members(group);
+                    if (!present.isEmpty() && !present.equals(ids)) {
+                        throw GroupRules.otherMembers(group, present);
+                    }
+                    NodeHealth health = node.health();
+                    if (!health.isLive()) {
+                        throw FailureCode.GROUP_EXISTS.failure("group " + group + " exists, but " + health.reason());
+                    }
+                })
+                .thenCompose(started -> awaitMembers(group, ids.size() == 1 ? MAX_POLLS : 0));
+    }
+
+    /** A group of one member first listens for its former cluster. The next request should find it begun. */
+    private CompletableFuture<Void> awaitMembers(GroupId group, int polls) {
+        if (polls == 0 || !members(group).isEmpty()) {
+            return CompletableFuture.allOf();
+        }
+        return new CompletableFuture<Integer>()
+                .completeOnTimeout(polls - 1, POLL_MILLIS, TimeUnit.MILLISECONDS)
+                .thenCompose(left -> awaitMembers(group, left));
     }
 
     /** Creates and starts a replica that asks the known members to add it, unless one runs. */
