@@ -37,7 +37,7 @@ class FatalFaultIT {
     }
 
     @Test
-    void aServerWhoseStateMachineThrowsStopsAndTheOthersReportThat() throws Throwable {
+    void aServerMendsItsDamagedStateAndStopsOnlyIfItCanSetNoMoreAside() throws Throwable {
         try (ServerCluster cluster = new ServerCluster(directory)) {
             cluster.addArguments(BROKEN, "--state", "disk");
             cluster.startAll();
@@ -48,8 +48,27 @@ class FatalFaultIT {
             assertThat(cluster.post(BROKEN, "/snapshot").statusCode()).isEqualTo(200); // commits the state
             cluster.stop(BROKEN); // empties the cache
             cluster.startAll();
-            Path pages = cluster.data(BROKEN).resolve("state/pages");
-            assertFatal(cluster, () -> Files.write(pages, new byte[(int) Files.size(pages)]), "the state is damaged");
+            Path state = cluster.data(BROKEN).resolve("state");
+            Path pages = state.resolve("pages");
+            Executable damage = () -> Files.write(pages, new byte[(int) Files.size(pages)]);
+
+            damage.execute();
+            Eventually.holds("files that were set aside", () -> {
+                cluster.tryPut(OTHER, "key" + cluster.nextNumber() % KEYS, VALUE);
+                return Files.exists(state.resolve("damaged-1"));
+            });
+            Eventually.holds(
+                    "a mended state",
+                    () -> cluster.once(BROKEN, "GET", "/health/serving").statusCode() == 200);
+            assertThat(cluster.get(BROKEN, "/kv/key0").body()).isEqualTo(VALUE);
+
+            assertThat(cluster.post(BROKEN, "/snapshot").statusCode()).isEqualTo(200);
+            cluster.stop(BROKEN);
+            for (int number = 2; number <= 5; number++) {
+                Files.createDirectory(state.resolve("damaged-" + number));
+            }
+            cluster.startAll();
+            assertFatal(cluster, damage, "the state is damaged");
         }
     }
 
