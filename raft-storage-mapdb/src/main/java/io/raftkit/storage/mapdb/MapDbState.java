@@ -49,7 +49,7 @@ import org.mapdb.serializer.GroupSerializer;
  * written; a large removal takes several commits. Snapshots hold no removed values, but may hold removed keys as bounds
  * of nodes.
  */
-public final class MapDbState implements Verifiable, AutoCloseable {
+public final class MapDbState implements AutoCloseable {
     private static final long CACHE_BYTES = 64 << 20;
     private static final long LEAST_CACHE_BYTES = 256 << 10;
     private static final String POSITION = "raftkit.position";
@@ -187,7 +187,7 @@ public final class MapDbState implements Verifiable, AutoCloseable {
         return db;
     }
 
-    @Override
+    /** For a state machine that implements {@link Verifiable} without the base classes of this package. */
     public Verifier verifier() {
         return pages.damage();
     }

@@ -35,7 +35,7 @@ import java.util.function.BiConsumer;
  * commit writes them on another thread. Damaged files cause a {@link StorageException}; any use after {@link #close}
  * causes an {@link IllegalStateException}.
  */
-public final class RocksDbState implements Verifiable, AutoCloseable {
+public final class RocksDbState implements AutoCloseable {
     private final Store store;
     private final RocksDbOptions options;
 
@@ -90,7 +90,7 @@ public final class RocksDbState implements Verifiable, AutoCloseable {
         return Store.verify(directory);
     }
 
-    @Override
+    /** For a state machine that implements {@link Verifiable} without the base classes of this package. */
     public Verifier verifier() {
         return store.verifier();
     }
