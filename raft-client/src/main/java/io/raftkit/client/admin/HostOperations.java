@@ -155,7 +155,10 @@ public final class HostOperations {
 
     /** A group of one member first listens for its former cluster. The next request should find it begun. */
     private CompletableFuture<Void> awaitMembers(GroupId group, int polls) {
-        if (polls == 0 || !members(group).isEmpty()) {
+        boolean isWaiting = host.node(group)
+                .filter(node -> node.status().configuration().members().isEmpty())
+                .isPresent();
+        if (polls == 0 || !isWaiting) {
             return CompletableFuture.allOf();
         }
         return new CompletableFuture<Integer>()
