@@ -27,6 +27,7 @@ module io.raftkit.core {
     exports io.raftkit.codec.v1 to
             com.google.protobuf;
     exports io.raftkit.damage to
+            io.raftkit.cli,
             io.raftkit.server,
             io.raftkit.snapshot,
             io.raftkit.storage.mapdb,
@@ -38,6 +39,7 @@ module io.raftkit.core {
     exports io.raftkit.runtime.session to
             io.raftkit.server;
     exports io.raftkit.runtime.state to
+            io.raftkit.cli,
             io.raftkit.coordination.spring;
     exports io.raftkit.store to
             io.raftkit.storage.mapdb;
