@@ -5,7 +5,7 @@ package io.raftkit.model;
  * all servers change it at the same entry. Neither number ever decreases: entries and snapshots written since then need
  * it.
  *
- * @param features 0, {@link #SESSIONS} or {@link #REVISED_RULES}; each level includes those below it
+ * @param features 0 to {@link #NEWEST}; each level includes those below it
  * @param application the lowest version that the applications on all members have declared
  */
 public record Levels(int features, int application) {
@@ -18,8 +18,14 @@ public record Levels(int features, int application) {
      */
     public static final int REVISED_RULES = 2;
 
+    /**
+     * The cluster records the shapes of its commands and state, and applies entries by the rules of RaftKit 0.4.0.
+     * Begins as soon as all members support it.
+     */
+    public static final int SHAPES = 3;
+
     /** The features that this version of RaftKit has. */
-    public static final int NEWEST = REVISED_RULES;
+    public static final int NEWEST = SHAPES;
 
     /** The levels of the first entry of a cluster, and of servers that do not know levels. */
     public static final Levels NONE = new Levels(0, 0);
