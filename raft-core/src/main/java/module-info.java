@@ -41,6 +41,8 @@ module io.raftkit.core {
     exports io.raftkit.runtime.state to
             io.raftkit.cli,
             io.raftkit.coordination.spring;
+    exports io.raftkit.typed.state to
+            io.raftkit.snapshot;
     exports io.raftkit.store to
             io.raftkit.storage.mapdb;
     exports io.raftkit.libraries to

@@ -6,6 +6,9 @@ module io.raftkit.snapshot {
 
     exports io.raftkit.snapshot;
 
+    opens io.raftkit.snapshot to
+            io.raftkit.core;
+
     provides io.raftkit.spi.SnapshotStoreProvider with
             io.raftkit.snapshot.service.FileSnapshotProvider;
 }

@@ -1,10 +1,13 @@
 package io.raftkit.snapshot;
 
+import java.util.AbstractMap;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.StringJoiner;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,12 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return null;
     }
 
+    /** The value of {@code key}, or {@code fallback} if it has none. */
+    public V getOrDefault(K key, V fallback) {
+        V value = get(key);
+        return value == null ? fallback : value;
+    }
+
     /** The entries from {@code first} on, sorted by key. Finds the first one without visiting those before it. */
     public Iterable<Map.Entry<K, V>> from(K first) {
         return () -> {
@@ -85,6 +94,62 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
     @Override
     public Iterator<Map.Entry<K, V>> iterator() {
         return new InOrder<>(root);
+    }
+
+    /** Whether the other is a {@code PersistentMap} with equal entries. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        if (!(other instanceof PersistentMap<?, ?> map) || map.size() != size()) {
+            return false;
+        }
+        if (map.root == root) {
+            return true;
+        }
+        Iterator<?> others = map.iterator();
+        for (Map.Entry<K, V> entry : this) {
+            if (!entry.equals(others.next())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public int hashCode() {
+        int sum = 0;
+        for (Map.Entry<K, V> entry : this) {
+            sum += entry.hashCode();
+        }
+        return sum;
+    }
+
+    @Override
+    public String toString() {
+        StringJoiner text = new StringJoiner(", ", "{", "}");
+        forEach(entry -> text.add(entry.toString()));
+        return text.toString();
+    }
+
+    /** Replaces keys and values by their immutable equivalents. Visits only what has changed since the last call. */
+    PersistentMap<K, V> frozen(UnaryOperator<K> keys, UnaryOperator<V> values) {
+        Node<K, V> frozen = frozen(root, keys, values);
+        return frozen == root ? this : new PersistentMap<>(frozen);
+    }
+
+    private static <K, V> @Nullable Node<K, V> frozen(
+            @Nullable Node<K, V> node, UnaryOperator<K> keys, UnaryOperator<V> values) {
+        if (node == null || node.isTreeFrozen) {
+            return node;
+        }
+        K key = node.isEntryFrozen ? node.key : keys.apply(node.key);
+        V value = node.isEntryFrozen ? node.value : values.apply(node.value);
+        Node<K, V> left = frozen(node.left, keys, values);
+        Node<K, V> right = frozen(node.right, keys, values);
+        boolean isSame = key == node.key && value == node.value && left == node.left && right == node.right;
+        Node<K, V> result = isSame ? node : new Node<>(key, value, left, right);
+        result.isEntryFrozen = true;
+        result.isTreeFrozen = true;
+        return result;
     }
 
     private static <K extends Comparable<? super K>, V> Node<K, V> with(@Nullable Node<K, V> node, K key, V value) {
@@ -177,6 +242,10 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         final int height;
         final int size;
 
+        // Both fit into the object's padding. A thread that misses a write only repeats the work.
+        boolean isEntryFrozen;
+        boolean isTreeFrozen;
+
         Node(K key, V value, @Nullable Node<K, V> left, @Nullable Node<K, V> right) {
             this.key = key;
             this.value = value;
@@ -188,7 +257,9 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
 
         /** The same entry with other subtrees. */
         Node<K, V> over(@Nullable Node<K, V> newLeft, @Nullable Node<K, V> newRight) {
-            return new Node<>(key, value, newLeft, newRight);
+            Node<K, V> moved = new Node<>(key, value, newLeft, newRight);
+            moved.isEntryFrozen = isEntryFrozen;
+            return moved;
         }
     }
 
@@ -211,7 +282,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
             }
             Node<K, V> node = path.pop();
             descend(node.right);
-            return Map.entry(node.key, node.value);
+            return new AbstractMap.SimpleImmutableEntry<>(node.key, node.value);
         }
 
         private void descend(@Nullable Node<K, V> from) {

@@ -26,13 +26,13 @@ import java.util.function.Function;
  *
  * @param example a written value, with which to try whether a mapper has a format of its own
  */
-record Scalar<T>(Class<T> type, Function<T, String> writer, Function<String, T> parser, String example) {
+public record Scalar<T>(Class<T> type, Function<T, String> writer, Function<String, T> parser, String example) {
     static final Scalar<ZonedDateTime> ZONED =
             of(ZonedDateTime.class, ZonedDateTime::parse, "2001-02-03T04:05:06+01:00[Europe/Paris]");
     static final Scalar<OffsetDateTime> OFFSET =
             of(OffsetDateTime.class, OffsetDateTime::parse, "2001-02-03T04:05:06+01:00");
 
-    static final List<Scalar<?>> ALL = List.of(
+    public static final List<Scalar<?>> ALL = List.of(
             new Scalar<>(
                     Bytes.class,
                     bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray()),
@@ -66,7 +66,7 @@ record Scalar<T>(Class<T> type, Function<T, String> writer, Function<String, T> 
         return YearMonth.of(Integer.parseInt(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));
     }
 
-    String write(Object value) {
+    public String write(Object value) {
         return writer.apply(type.cast(value));
     }
 

@@ -1,0 +1,117 @@
+package io.raftkit.typed;
+
+import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.typed.state.StateType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link TypedStateMachine} whose state is one immutable value, and which needs no code for snapshots.
+ *
+ * <pre>{@code
+ * final class Bank extends DeclaredStateMachine<Deposit, String, Long, PersistentMap<String, Long>> {
+ *     Bank() {
+ *         super(PersistentMap.empty());
+ *     }
+ *
+ *     public Long apply(ApplyContext context, Deposit deposit) {
+ *         setState(state().with(deposit.account(), query(deposit.account()) + deposit.amount()));
+ *         return query(deposit.account());
+ *     }
+ *
+ *     public Long query(String account) {
+ *         return state().getOrDefault(account, 0L);
+ *     }
+ * }
+ * }</pre>
+ *
+ * <p>A state consists of records, enums, sealed interfaces of those, {@code PersistentMap}, {@code List}, {@code Set},
+ * {@code Map}, optionals, primitives, strings, {@code BigInteger}, {@code BigDecimal}, {@code UUID}, {@code URI},
+ * {@code Currency}, {@code Bytes} and the values of {@code java.time}. Use {@code PersistentMap} for all that grows: a
+ * change of another collection copies it. Other fields of your class are not part of a snapshot.
+ *
+ * <p>A capture is a single reference. It is streamed in the format of {@link JsonCodec}, without the additions that the
+ * version in force does not know. If the state already uses one, the snapshot fails: guard the use by {@code
+ * context.applicationVersion()}. On the module path, open the package of your records to {@code io.raftkit.core}.
+ *
+ * @param <S> the type of the state
+ */
+public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMachine<C, Q, R> {
+    // No method is final, so that a proxy of Spring can pass each on to its target.
+    private final StateType<S> type;
+    private S state;
+
+    /**
+     * Begins with a state, which must be the same on all nodes. Its type is the one in your {@code extends} clause.
+     *
+     * @throws IllegalArgumentException if the type would not come back equal; the message names the field
+     */
+    protected DeclaredStateMachine(S initial) {
+        this.type = new StateType<>(declaredType(getClass(), initial), initial);
+        this.state = type.initial();
+    }
+
+    /** The argument for {@code S}. If a generic subclass leaves it open, the class of the initial record stands in. */
+    private static Type declaredType(Class<?> machine, Object initial) {
+        Map<Type, Type> arguments = new HashMap<>();
+        for (Class<?> each = machine; each != null; each = each.getSuperclass()) {
+            if (each.getGenericSuperclass() instanceof ParameterizedType parent) {
+                Type[] variables = ((Class<?>) parent.getRawType()).getTypeParameters();
+                Type[] actual = parent.getActualTypeArguments();
+                for (int i = 0; i < actual.length; i++) {
+                    arguments.put(variables[i], arguments.getOrDefault(actual[i], actual[i]));
+                }
+            }
+        }
+        Type variable = DeclaredStateMachine.class.getTypeParameters()[3];
+        Type declared = arguments.getOrDefault(variable, variable);
+        boolean isEvident = initial instanceof Record
+                && Arrays.stream(initial.getClass().getInterfaces()).noneMatch(Class::isSealed);
+        return declared instanceof TypeVariable && isEvident ? initial.getClass() : declared;
+    }
+
+    /** The present state. Its collections are unmodifiable, so a query may return any part of it. */
+    protected S state() {
+        return state;
+    }
+
+    /**
+     * Replaces the state. Call it only while you apply an entry, never in a query.
+     *
+     * <p>{@link #state} then returns what a snapshot would restore. New lists, sets and maps are replaced by
+     * unmodifiable copies. Those without an order of their own, such as a {@code HashMap}, are sorted. In a record, a
+     * collection or optional that is null becomes empty.
+     */
+    protected void setState(S next) {
+        state = type.freeze(next, state);
+    }
+
+    @Override
+    public Capture capture() {
+        return new Captured<>(type, state, SnapshotScope.current());
+    }
+
+    /** Replaces the state. To rebuild fields that you derive from it, such as an index, override this and call it. */
+    @Override
+    public void restore(InputStream source) throws IOException {
+        state = type.initial(); // so that the heap need not hold both states
+        state = type.read(source, SnapshotScope.current());
+    }
+
+    private record Captured<S>(
+            StateType<S> type, S state, @Nullable SnapshotScope scope) implements Capture {
+        @Override
+        public void writeTo(OutputStream target) throws IOException {
+            type.write(state, target, scope);
+        }
+    }
+}

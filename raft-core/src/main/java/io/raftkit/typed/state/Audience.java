@@ -1,0 +1,55 @@
+package io.raftkit.typed.state;
+
+import org.jspecify.annotations.Nullable;
+
+/** What the readers of a snapshot know of the type at one place in the state. */
+interface Audience {
+    /** Readers with this node's own types. */
+    Audience SELF = new OfVersion(Integer.MAX_VALUE, false);
+
+    /** The name by which they know a field, a subtype or a constant; null if they do not know it. */
+    @Nullable
+    String nameOf(Label label);
+
+    /** What they know of the field or subtype with a name that {@link #nameOf} has returned. */
+    default Audience member(String name) {
+        return this;
+    }
+
+    /** What they know of the elements of a collection, or the values of a map. */
+    default Audience content() {
+        return this;
+    }
+
+    default Audience keys() {
+        return this;
+    }
+
+    /** Whether their type, which may be narrower, holds a simple value. */
+    default boolean reads(Class<?> type, String text) {
+        return true;
+    }
+
+    default String require(Label label) throws Mismatch {
+        String name = nameOf(label);
+        if (name == null) {
+            throw Mismatch.notInForce(label.description());
+        }
+        return name;
+    }
+
+    /**
+     * Readers whose shape is not recorded, judged by annotations.
+     *
+     * @param isEarlier whether their version is below this node's. They know an alias then, as a name or an alias
+     */
+    record OfVersion(int version, boolean isEarlier) implements Audience {
+        @Override
+        public @Nullable String nameOf(Label label) {
+            if (label.since() > version) {
+                return null;
+            }
+            return isEarlier && !label.aliases().isEmpty() ? label.aliases().get(0) : label.name();
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.raftkit.typed.state;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A map: an object if its keys can be names, and otherwise an array of pairs, {@code [[key,value],..]}. */
+record MapForm(MapKind kind, Form key, Form content) implements Form {
+    @Override
+    public void write(Object map, JsonOutput out, Audience audience) throws IOException {
+        Audience ofKeys = audience.keys();
+        Audience ofContent = audience.content();
+        if (key instanceof TextForm name && !kind.hasNullKey(map)) {
+            out.open('{');
+            for (Map.Entry<?, ?> entry : kind.entries(map)) {
+                out.name(name.text(entry.getKey(), ofKeys));
+                content.writeNullable(entry.getValue(), out, ofContent);
+            }
+            out.close('}');
+            return;
+        }
+        out.open('[');
+        for (Map.Entry<?, ?> entry : kind.entries(map)) {
+            out.next();
+            out.open('[');
+            out.next();
+            key.writeNullable(entry.getKey(), out, ofKeys);
+            out.next();
+            content.writeNullable(entry.getValue(), out, ofContent);
+            out.close(']');
+        }
+        out.close(']');
+    }
+
+    @Override
+    public Object read(JsonInput in) throws IOException {
+        MapKind.Builder map = kind.builder();
+        if (key instanceof TextForm name && in.peek() == '{') {
+            for (boolean more = in.open('{', '}'); more; more = in.next('}')) {
+                readValue(name.parse(in.name()), in, map);
+            }
+        } else {
+            for (boolean more = in.open('[', ']'); more; more = in.next(']')) {
+                in.expect('[');
+                Object first = key.readNullable(in);
+                in.expect(',');
+                readValue(first, in, map);
+                in.expect(']');
+            }
+        }
+        return map.build();
+    }
+
+    private void readValue(@Nullable Object ofKey, JsonInput in, MapKind.Builder map) throws IOException {
+        if (!map.put(ofKey, content.readNullable(in))) {
+            throw Mismatch.expected("distinct keys");
+        }
+    }
+
+    @Override
+    public Object freeze(Object map, Nesting nesting) {
+        return !(kind instanceof PlainMaps) && key.isAlwaysFrozen() && content.isAlwaysFrozen()
+                ? map
+                : kind.freeze(
+                        map, each -> key.freezeNullable(each, nesting), each -> content.freezeNullable(each, nesting));
+    }
+
+    @Override
+    public Object absent() {
+        return kind.builder().build();
+    }
+
+    @Override
+    public List<Form> parts() {
+        return List.of(key, content);
+    }
+}

@@ -1,0 +1,17 @@
+package io.raftkit.typed.state;
+
+/**
+ * Which version a snapshot is of.
+ *
+ * @param version the version in force at its last entry
+ * @param isEarlier whether that is below this node's. Only then is an unknown field a removed one, and not a new one
+ */
+record Origin(int version, boolean isEarlier) {
+    /** Outside a node, as in a unit test. */
+    static final Origin UNKNOWN = new Origin(0, true);
+
+    /** Whether a missing field was null, 0 or false: {@code JsonCodec} leaves those out if they have {@code @Since}. */
+    boolean omitsIfUnset(Label field) {
+        return field.since() > 0 && field.since() <= version;
+    }
+}

@@ -1,0 +1,118 @@
+package io.raftkit.typed.state;
+
+import io.raftkit.typed.json.Scalar;
+import java.io.IOException;
+import java.lang.invoke.MethodType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.DateTimeException;
+import java.util.Currency;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Numbers, texts, times and the like.
+ *
+ * @param isQuoted whether JSON has it as a string
+ * @param example a written value; for a primitive, the initial one of a field
+ */
+record SimpleForm(
+        Class<?> type, boolean isQuoted, Function<Object, String> writer, Function<String, ?> parser, String example)
+        implements TextForm {
+    private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
+    private static final Map<Class<?>, SimpleForm> ALL = all();
+
+    static @Nullable SimpleForm of(Class<?> type) {
+        return ALL.get(type);
+    }
+
+    private static Map<Class<?>, SimpleForm> all() {
+        Map<Class<?>, SimpleForm> all = new HashMap<>();
+        for (SimpleForm form : List.of(
+                number(byte.class, Byte::valueOf),
+                number(short.class, Short::valueOf),
+                number(int.class, Integer::valueOf),
+                number(long.class, Long::valueOf),
+                number(float.class, Float::valueOf),
+                number(double.class, Double::valueOf),
+                number(BigInteger.class, BigInteger::new),
+                number(BigDecimal.class, BigDecimal::new),
+                new SimpleForm(
+                        boolean.class, false, Object::toString, Map.of("true", true, "false", false)::get, "false"),
+                string(char.class, text -> text.length() == 1 ? text.charAt(0) : null, "\0"),
+                string(String.class, text -> text, "a"),
+                string(UUID.class, UUID::fromString, "0-0-0-0-0"),
+                string(URI.class, URI::create, "a"),
+                string(Currency.class, Currency::getInstance, "EUR"))) {
+            Class<?> boxed = MethodType.methodType(form.type).wrap().returnType();
+            all.put(boxed, new SimpleForm(boxed, form.isQuoted, form.writer, form.parser, form.example));
+            all.put(form.type, form);
+        }
+        for (Scalar<?> each : Scalar.ALL) {
+            all.put(each.type(), new SimpleForm(each.type(), true, each::write, each.parser(), each.example()));
+        }
+        return Map.copyOf(all);
+    }
+
+    private static SimpleForm number(Class<?> type, Function<String, ?> parser) {
+        return new SimpleForm(type, false, Object::toString, parser, "0");
+    }
+
+    private static SimpleForm string(Class<?> type, Function<String, ?> parser, String example) {
+        return new SimpleForm(type, true, Object::toString, parser, example);
+    }
+
+    @Override
+    public String text(Object value, Audience audience) throws IOException {
+        String text = writer.apply(value);
+        if (!audience.reads(type, text)) {
+            throw Mismatch.notInForce("a value that needs the type " + type.getSimpleName());
+        }
+        return text;
+    }
+
+    @Override
+    public Object parse(String text) throws IOException {
+        Object value;
+        try {
+            value = parser.apply(text);
+        } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
+            value = null; // its message would quote the value
+        }
+        if (value == null) {
+            throw Mismatch.expected(type.getSimpleName());
+        }
+        return value;
+    }
+
+    @Override
+    public void write(Object value, JsonOutput out, Audience audience) throws IOException {
+        String text = text(value, audience);
+        if (isQuoted || NOT_FINITE.contains(text)) {
+            out.string(text);
+        } else {
+            out.literal(text);
+        }
+    }
+
+    @Override
+    public Object read(JsonInput in) throws IOException {
+        boolean isString = in.peek() == '"';
+        String text = isString ? in.string() : in.literal();
+        if (isString != (isQuoted || NOT_FINITE.contains(text))) {
+            throw Mismatch.expected(type.getSimpleName());
+        }
+        return parse(text);
+    }
+
+    @Override
+    public @Nullable Object absent() {
+        return type.isPrimitive() ? parser.apply(example) : null;
+    }
+}

@@ -1,0 +1,65 @@
+package io.raftkit.typed.state;
+
+import io.raftkit.shapes.SnapshotScope;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.reflect.Type;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The type of a declared state, with its initial value. Thread-safe. */
+@SuppressWarnings("unchecked") // the form returns values of the type
+public final class StateType<S> {
+    private static final int BUFFER_BYTES = 32 << 10;
+
+    private final Form form;
+    private final S initial;
+
+    /** Throws {@link IllegalArgumentException} if values of the type would not come back equal. */
+    public StateType(Type type, S initial) {
+        this.form = Forms.of(type);
+        this.initial = freeze(initial, null);
+    }
+
+    public S initial() {
+        return initial;
+    }
+
+    /** Makes a state immutable. Parts that are frozen already, such as those of {@code previous}, are shared. */
+    public S freeze(S state, @Nullable S previous) {
+        Objects.requireNonNull(state, "a declared state must not be null");
+        Nesting nesting = new Nesting();
+        return (S)
+                (form instanceof RecordForm record
+                        ? record.freeze(state, previous, nesting)
+                        : form.freeze(state, nesting));
+    }
+
+    /** Writes a frozen state so that the version in force can read it. Leaves the stream open. */
+    public void write(S state, OutputStream target, @Nullable SnapshotScope scope) throws IOException {
+        JsonOutput out = new JsonOutput(target, BUFFER_BYTES);
+        RecordForm.write(form, state, initial, out, scope == null ? Audience.SELF : audience(scope));
+        out.drain();
+    }
+
+    private Audience audience(SnapshotScope scope) {
+        return new Audience.OfVersion(scope.versionInForce(), isEarlier(scope));
+    }
+
+    /** Reads a frozen state, to the end of the stream. */
+    public S read(InputStream source, @Nullable SnapshotScope scope) throws IOException {
+        JsonInput in = new JsonInput(
+                source, scope == null ? Origin.UNKNOWN : new Origin(scope.versionInForce(), isEarlier(scope)));
+        Object state = form instanceof RecordForm ? RecordForm.read(form, initial, in) : form.readNullable(in);
+        if (state == null) {
+            throw Mismatch.expected("a state, but found null");
+        }
+        in.expectEnd();
+        return (S) state;
+    }
+
+    private static boolean isEarlier(SnapshotScope scope) {
+        return scope.versionInForce() < scope.ownVersion();
+    }
+}

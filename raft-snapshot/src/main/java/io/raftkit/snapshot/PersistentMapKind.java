@@ -1,0 +1,44 @@
+package io.raftkit.snapshot;
+
+import io.raftkit.typed.state.MapKind;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Makes {@link PersistentMap} a type of declared states. raft-core finds this class by its name. */
+@SuppressWarnings({"unchecked", "NullAway"}) // passes on the keys and values that the application has stored
+record PersistentMapKind() implements MapKind {
+    @Override
+    public MapKind.Builder builder() {
+        return new MapKind.Builder() {
+            private PersistentMap<Comparable<Object>, Object> map = PersistentMap.empty();
+
+            @Override
+            public boolean put(@Nullable Object key, @Nullable Object value) {
+                int before = map.size();
+                map = map.with((Comparable<Object>) key, value);
+                return map.size() > before;
+            }
+
+            @Override
+            public Object build() {
+                return map.frozen(key -> key, value -> value);
+            }
+        };
+    }
+
+    @Override
+    public PersistentMap<Comparable<Object>, Object> entries(Object map) {
+        return (PersistentMap<Comparable<Object>, Object>) map;
+    }
+
+    @Override
+    public boolean hasNullKey(Object map) {
+        // Only the first key is never compared.
+        return entries(map).size() == 1 && entries(map).iterator().next().getKey() == null;
+    }
+
+    @Override
+    public Object freeze(Object map, UnaryOperator<@Nullable Object> keys, UnaryOperator<@Nullable Object> values) {
+        return entries(map).frozen(key -> (Comparable<Object>) keys.apply(key), values);
+    }
+}
