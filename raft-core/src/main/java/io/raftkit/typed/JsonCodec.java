@@ -134,6 +134,10 @@ public final class JsonCodec<T> implements Codec<T> {
         }
     }
 
+    Codec<T> mapped() {
+        return codec;
+    }
+
     @Override
     public Bytes encode(T value) {
         return codec.encode(value);

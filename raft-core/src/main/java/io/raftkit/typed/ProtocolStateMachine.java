@@ -2,18 +2,22 @@ package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.shapes.Described;
+import io.raftkit.shapes.Shaped;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A {@link TypedStateMachine} as the state machine of a node: decodes commands and queries, and encodes results. */
-class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
+class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolStateMachine.class);
 
     /** The codecs of queries, and the function that answers them. */
@@ -24,12 +28,29 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
     private final CommandReader<C> commands;
     private final TypedStateMachine<C, Q, R> machine;
     private long lostResults;
+    private boolean isDescribed;
+    private @Nullable Described commandType;
 
     ProtocolStateMachine(Protocol<C, Q, R> protocol, TypedStateMachine<C, Q, R> machine, Answering<?, ?> answering) {
         this.answering = answering;
         this.protocol = protocol;
         this.commands = new CommandReader<>(protocol.commands());
         this.machine = machine;
+    }
+
+    /** Not in the constructor: the application may configure its mapper until the node starts. */
+    @Override
+    public synchronized Optional<Described> commandType() {
+        if (!isDescribed) {
+            commandType = Descriptions.of(protocol.commands()).orElse(null);
+            isDescribed = true;
+        }
+        return Optional.ofNullable(commandType);
+    }
+
+    @Override
+    public Optional<Described> stateType() {
+        return Optional.empty();
     }
 
     @Override

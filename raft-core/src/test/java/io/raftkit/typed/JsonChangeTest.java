@@ -61,7 +61,7 @@ class JsonChangeTest {
         MAUVE
     }
 
-    private static Bytes json(String text) {
+    static Bytes json(String text) {
         return Bytes.utf8(text.replace('\'', '"'));
     }
 

@@ -1,6 +1,7 @@
 package io.raftkit.typed.json;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.Schema;
 import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ final class Format<T> {
     private final @Nullable Mapper withGetters;
 
     private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
+    private volatile @Nullable Schema schema;
 
     /** A value, and the application version that it needs. */
     record Read<T>(T value, int version) {}
@@ -53,6 +55,15 @@ final class Format<T> {
             throw new IllegalArgumentException("JSON cannot be read back: " + name + " contains a sealed type, and the"
                     + " mapper cannot write the names of its subtypes. Enable MapperFeature.USE_ANNOTATIONS");
         }
+    }
+
+    Schema schema() {
+        Schema known = schema;
+        if (known == null) {
+            known = SchemaAnalysis.of(type, mapper, this::writtenNames);
+            schema = known;
+        }
+        return known;
     }
 
     Bytes encode(T value) {

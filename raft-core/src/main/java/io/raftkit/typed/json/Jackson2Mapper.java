@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.raftkit.model.Bytes;
+import java.io.EOFException;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -156,8 +157,7 @@ public final class Jackson2Mapper extends Mapper {
 
     @Override
     boolean isDeeperThan(int limit, Bytes encoded) throws JsonFailure {
-        try (JsonParser in =
-                isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream())) {
+        try (JsonParser in = parser(encoded)) {
             int depth = 0;
             for (JsonToken token = in.nextToken(); token != null && depth <= limit; token = in.nextToken()) {
                 depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
@@ -169,6 +169,26 @@ public final class Jackson2Mapper extends Mapper {
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    @Override
+    Tree parse(Bytes encoded) throws JsonFailure {
+        try (JsonParser in = parser(encoded)) {
+            Tree.Builder builder = new Tree.Builder();
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                Tree whole = builder.add(token.name(), in.getText());
+                if (whole != null) {
+                    return whole;
+                }
+            }
+            throw failure(new EOFException("no value"));
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    private JsonParser parser(Bytes encoded) throws IOException {
+        return isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream());
     }
 
     private boolean isText(Bytes encoded) {

@@ -1,20 +1,31 @@
 package io.raftkit.typed.json;
 
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyName;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.deser.AbstractDeserializer;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.impl.BeanAsArrayDeserializer;
 import com.fasterxml.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import com.fasterxml.jackson.databind.deser.std.EnumDeserializer;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
@@ -22,6 +33,8 @@ import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
 import java.lang.reflect.Modifier;
+import java.time.Month;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** How a mapper of Jackson 2 treats a type. */
@@ -74,9 +88,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
 
     private JsonDeserializer<?> reader() throws JsonFailure {
         try {
-            JsonDeserializer<?> reader = ((DefaultDeserializationContext) json.getDeserializationContext())
-                    .createDummyInstance(json.getDeserializationConfig())
-                    .findContextualValueDeserializer(type, null);
+            JsonDeserializer<?> reader = context().findContextualValueDeserializer(type, null);
             while (reader.getDelegatee() != null
                     && reader.handledType() == reader.getDelegatee().handledType()) {
                 reader = reader.getDelegatee();
@@ -173,7 +185,8 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     /** A record's constructor has parameters also for the components that Jackson ignores. */
-    private Set<String> ignoredNames() {
+    @Override
+    public Set<String> ignoredNames() {
         BeanDescription bean = json.getDeserializationConfig().introspect(type);
         var unused = bean.findProperties(); // collects the ignored names
         Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
@@ -191,5 +204,135 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
                 .filter(BeanPropertyDefinition::couldSerialize)
                 .map(BeanPropertyDefinition::getName)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<String> removedNames() {
+        var config = json.getDeserializationConfig();
+        JsonIgnoreProperties.Value listed =
+                config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
+        return listed == null || listed.getAllowGetters() ? Set.of() : listed.findIgnoredForDeserialization();
+    }
+
+    @Override
+    public Map<String, Property> properties() throws JsonFailure {
+        Map<String, Shape> plain = fields();
+        Map<String, Property> all = new HashMap<>();
+        ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
+            boolean isOwn = Stream.of(
+                            JsonSerialize.class,
+                            JsonFormat.class,
+                            JsonIgnoreProperties.class,
+                            JsonIncludeProperties.class,
+                            JsonIdentityInfo.class)
+                    .anyMatch(each -> field.getAnnotation(each) != null);
+            boolean isRequired = field instanceof CreatorProperty
+                    && field.getInjectableValueId() == null
+                    && (field.isRequired()
+                            || json.isEnabled(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES));
+            all.put(
+                    field.getName(),
+                    new Property(
+                            isOwn ? null : plain.get(field.getName()),
+                            field.findAliases(json.getDeserializationConfig()).stream()
+                                    .map(PropertyName::getSimpleName)
+                                    .toList(),
+                            isRequired,
+                            field.getType().isPrimitive() && Jackson2Module.since(field.getMember()) > 0));
+        });
+        all.keySet().removeAll(ignoredNames());
+        return all;
+    }
+
+    @Override
+    public boolean hasOwnFormat() throws JsonFailure {
+        var reader = reader();
+        if (!Shape.isStandard(reader) || reader.getDelegatee() != null) {
+            return true;
+        }
+        if (raw().isEnum()) {
+            return raw() != Month.class && !(reader instanceof EnumDeserializer);
+        }
+        if (!(reader instanceof BeanDeserializerBase bean)) {
+            return false;
+        }
+        BeanDescription description = json.getDeserializationConfig().introspect(type);
+        return bean instanceof BeanAsArrayDeserializer
+                || bean.isCaseInsensitive()
+                || bean.getObjectIdReader() != null
+                || bean.getValueInstantiator().canCreateUsingDelegate()
+                || bean.getValueInstantiator().canCreateUsingArrayDelegate()
+                || description.findJsonValueAccessor() != null
+                || description.findAnySetterAccessor() != null
+                || description.getClassInfo().hasAnnotation(JsonIncludeProperties.class)
+                || description.findProperties().stream()
+                        .map(BeanPropertyDefinition::getPrimaryMember)
+                        .anyMatch(each -> each != null
+                                && (each.hasAnnotation(JsonUnwrapped.class)
+                                        || each.hasAnnotation(JsonAnySetter.class)
+                                        || (each.hasAnnotation(JsonTypeInfo.class)
+                                                && each.getAnnotation(JsonTypeInfo.class)
+                                                                .include()
+                                                        == JsonTypeInfo.As.EXTERNAL_PROPERTY)));
+    }
+
+    @Override
+    public boolean readsScalars() throws JsonFailure {
+        ValueInstantiator creator = ((BeanDeserializerBase) reader()).getValueInstantiator();
+        return creator.canCreateFromString()
+                || creator.canCreateFromInt()
+                || creator.canCreateFromLong()
+                || creator.canCreateFromDouble()
+                || creator.canCreateFromBoolean();
+    }
+
+    @Override
+    public @Nullable Shape key() throws JsonFailure {
+        JavaType key = type.getKeyType();
+        try {
+            boolean isSimple = key.isEnumType() || ScalarTypes.describe(key.getRawClass()) != null;
+            return isSimple && Shape.isStandard(context().findKeyDeserializer(key, null))
+                    ? new Jackson2Shape(json, key)
+                    : null;
+        } catch (JsonMappingException e) {
+            throw Jackson2Mapper.failure(e);
+        }
+    }
+
+    @Override
+    public @Nullable String tagging() throws JsonFailure {
+        try {
+            TypeSerializer tags = tags();
+            if (tags == null
+                    || tags.getTypeIdResolver() == null
+                    || !Shape.isStandard(tags.getTypeIdResolver())
+                    || json.getDeserializationConfig()
+                                    .findTypeDeserializer(type)
+                                    .getDefaultImpl()
+                            != null) {
+                return null;
+            }
+            return taggingBy(tags.getTypeIdResolver().getMechanism(), tags.getTypeInclusion(), tags.getPropertyName());
+        } catch (JsonMappingException e) {
+            throw Jackson2Mapper.failure(e);
+        }
+    }
+
+    @Override
+    public Map<String, Class<?>> namedSubtypes() {
+        var config = json.getDeserializationConfig();
+        Map<String, Class<?>> named = new HashMap<>();
+        config
+                .getSubtypeResolver()
+                .collectAndResolveSubtypesByTypeId(config, AnnotatedClassResolver.resolve(config, type, config))
+                .stream()
+                .filter(NamedType::hasName)
+                .forEach(each -> named.put(each.getName(), each.getType()));
+        return named;
+    }
+
+    private DefaultDeserializationContext context() {
+        return ((DefaultDeserializationContext) json.getDeserializationContext())
+                .createDummyInstance(json.getDeserializationConfig());
     }
 }

@@ -3,6 +3,7 @@ package io.raftkit.typed.json;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import io.raftkit.model.Bytes;
+import java.io.EOFException;
 import java.lang.reflect.Type;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -183,8 +184,7 @@ public final class Jackson3Mapper extends Mapper {
 
     @Override
     boolean isDeeperThan(int limit, Bytes encoded) throws JsonFailure {
-        try (JsonParser in =
-                isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream())) {
+        try (JsonParser in = parser(encoded)) {
             int depth = 0;
             for (JsonToken token = in.nextToken(); token != null && depth <= limit; token = in.nextToken()) {
                 depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
@@ -196,6 +196,26 @@ public final class Jackson3Mapper extends Mapper {
         } catch (JacksonException e) {
             throw failure(e);
         }
+    }
+
+    @Override
+    Tree parse(Bytes encoded) throws JsonFailure {
+        try (JsonParser in = parser(encoded)) {
+            Tree.Builder builder = new Tree.Builder();
+            for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
+                Tree whole = builder.add(token.name(), in.getString());
+                if (whole != null) {
+                    return whole;
+                }
+            }
+            throw failure(new EOFException("no value"));
+        } catch (JacksonException e) {
+            throw failure(e);
+        }
+    }
+
+    private JsonParser parser(Bytes encoded) {
+        return isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream());
     }
 
     private boolean isText(Bytes encoded) {

@@ -111,6 +111,14 @@ final class Jackson3Module extends SimpleModule {
         });
     }
 
+    /** The version of the field that a member reads or writes. */
+    static int since(Annotated annotated) {
+        int parameter = annotated instanceof AnnotatedParameter each ? each.getIndex() : -1;
+        return annotated instanceof AnnotatedMember member
+                ? Versions.ofField(member.getMember(), parameter, member.getAnnotation(Since.class))
+                : 0;
+    }
+
     /** Acts as if the types had annotations. */
     private final class Rules extends NopAnnotationIntrospector {
         @Override
@@ -149,12 +157,12 @@ final class Jackson3Module extends SimpleModule {
 
         @Override
         public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
-            return version(annotated) > 0 ? Versions.unlessUnset(annotated.getRawType()) : JsonInclude.Value.empty();
+            return since(annotated) > 0 ? Versions.unlessUnset(annotated.getRawType()) : JsonInclude.Value.empty();
         }
 
         @Override
         public @Nullable Object findDeserializer(MapperConfig<?> config, Annotated annotated) {
-            if (!(annotated instanceof AnnotatedMember member) || version(member) == 0) {
+            if (!(annotated instanceof AnnotatedMember member) || since(member) == 0) {
                 return null;
             }
             if (annotations.findDeserializer(config, member) != null
@@ -162,14 +170,7 @@ final class Jackson3Module extends SimpleModule {
                     || annotations.findUnwrappingNameTransformer(config, member) != null) {
                 throw Versions.unsupported(member.getMember());
             }
-            return new VersionedField(Versions.fixed(version(member)));
-        }
-
-        private int version(Annotated annotated) {
-            int parameter = annotated instanceof AnnotatedParameter each ? each.getIndex() : -1;
-            return annotated instanceof AnnotatedMember member
-                    ? Versions.ofField(member.getMember(), parameter, member.getAnnotation(Since.class))
-                    : 0;
+            return new VersionedField(Versions.fixed(since(member)));
         }
     }
 

@@ -1,27 +1,41 @@
 package io.raftkit.typed.json;
 
+import com.fasterxml.jackson.annotation.JsonAnySetter;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.lang.reflect.Modifier;
+import java.time.Month;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
 import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.CreatorProperty;
 import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.bean.BeanAsArrayDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.introspect.AnnotatedClassResolver;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.jsontype.NamedType;
@@ -168,7 +182,8 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     }
 
     /** A record's constructor has parameters also for the components that Jackson ignores. */
-    private Set<String> ignoredNames() {
+    @Override
+    public Set<String> ignoredNames() {
         BeanDescription bean = json._deserializationContext().introspectBeanDescription(type);
         var unused = bean.findProperties(); // collects the ignored names
         Set<String> names = new HashSet<>(bean.getIgnoredPropertyNames());
@@ -186,5 +201,127 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
                 .filter(BeanPropertyDefinition::couldSerialize)
                 .map(BeanPropertyDefinition::getName)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Set<String> removedNames() {
+        var config = json.deserializationConfig();
+        JsonIgnoreProperties.Value listed =
+                config.getDefaultPropertyIgnorals(raw(), AnnotatedClassResolver.resolve(config, type, config));
+        return listed == null || listed.getAllowGetters() ? Set.of() : listed.findIgnoredForDeserialization();
+    }
+
+    @Override
+    public Map<String, Property> properties() throws JsonFailure {
+        Map<String, Shape> plain = fields();
+        Map<String, Property> all = new HashMap<>();
+        ((BeanDeserializerBase) reader()).properties().forEachRemaining(field -> {
+            boolean isOwn = Stream.of(
+                            JsonSerialize.class,
+                            JsonFormat.class,
+                            JsonIgnoreProperties.class,
+                            JsonIncludeProperties.class,
+                            JsonIdentityInfo.class)
+                    .anyMatch(each -> field.getAnnotation(each) != null);
+            boolean isRequired = field instanceof CreatorProperty
+                    && field.getInjectableValueId() == null
+                    && (field.isRequired()
+                            || json.isEnabled(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES));
+            all.put(
+                    field.getName(),
+                    new Property(
+                            isOwn ? null : plain.get(field.getName()),
+                            field.findAliases(json.deserializationConfig()).stream()
+                                    .map(PropertyName::getSimpleName)
+                                    .toList(),
+                            isRequired,
+                            field.getType().isPrimitive() && Jackson3Module.since(field.getMember()) > 0));
+        });
+        all.keySet().removeAll(ignoredNames());
+        return all;
+    }
+
+    @Override
+    public boolean hasOwnFormat() throws JsonFailure {
+        var reader = reader();
+        if (!Shape.isStandard(reader) || reader.getDelegatee() != null) {
+            return true;
+        }
+        if (raw().isEnum()) {
+            return raw() != Month.class && !(reader instanceof EnumDeserializer);
+        }
+        if (!(reader instanceof BeanDeserializerBase bean)) {
+            return false;
+        }
+        BeanDescription description = json._deserializationContext().introspectBeanDescription(type);
+        return bean instanceof BeanAsArrayDeserializer
+                || bean.isCaseInsensitive()
+                || bean.getObjectIdReader(json._deserializationContext()) != null
+                || bean.getValueInstantiator().canCreateUsingDelegate()
+                || bean.getValueInstantiator().canCreateUsingArrayDelegate()
+                || description.findJsonValueAccessor() != null
+                || description.findAnySetterAccessor() != null
+                || description.getClassInfo().hasAnnotation(JsonIncludeProperties.class)
+                || description.findProperties().stream()
+                        .map(BeanPropertyDefinition::getPrimaryMember)
+                        .anyMatch(each -> each != null
+                                && (each.hasAnnotation(JsonUnwrapped.class)
+                                        || each.hasAnnotation(JsonAnySetter.class)
+                                        || (each.hasAnnotation(JsonTypeInfo.class)
+                                                && each.getAnnotation(JsonTypeInfo.class)
+                                                                .include()
+                                                        == JsonTypeInfo.As.EXTERNAL_PROPERTY)));
+    }
+
+    @Override
+    public boolean readsScalars() throws JsonFailure {
+        ValueInstantiator creator = ((BeanDeserializerBase) reader()).getValueInstantiator();
+        return creator.canCreateFromString()
+                || creator.canCreateFromInt()
+                || creator.canCreateFromLong()
+                || creator.canCreateFromDouble()
+                || creator.canCreateFromBoolean();
+    }
+
+    @Override
+    public @Nullable Shape key() throws JsonFailure {
+        JavaType key = type.getKeyType();
+        try {
+            boolean isSimple = key.isEnumType() || ScalarTypes.describe(key.getRawClass()) != null;
+            return isSimple && Shape.isStandard(json._deserializationContext().findKeyDeserializer(key, null))
+                    ? new Jackson3Shape(json, key)
+                    : null;
+        } catch (JacksonException e) {
+            throw Jackson3Mapper.failure(e);
+        }
+    }
+
+    @Override
+    public @Nullable String tagging() throws JsonFailure {
+        try {
+            TypeSerializer tags = tags();
+            if (tags == null
+                    || tags.getTypeIdResolver() == null
+                    || !Shape.isStandard(tags.getTypeIdResolver())
+                    || json._deserializationContext().findTypeDeserializer(type).getDefaultImpl() != null) {
+                return null;
+            }
+            return taggingBy(tags.getTypeIdResolver().getMechanism(), tags.getTypeInclusion(), tags.getPropertyName());
+        } catch (JacksonException e) {
+            throw Jackson3Mapper.failure(e);
+        }
+    }
+
+    @Override
+    public Map<String, Class<?>> namedSubtypes() {
+        var config = json.deserializationConfig();
+        Map<String, Class<?>> named = new HashMap<>();
+        config
+                .getSubtypeResolver()
+                .collectAndResolveSubtypesByTypeId(config, AnnotatedClassResolver.resolve(config, type, config))
+                .stream()
+                .filter(NamedType::hasName)
+                .forEach(each -> named.put(each.getName(), each.getType()));
+        return named;
     }
 }

@@ -1,9 +1,11 @@
 package io.raftkit.typed.json;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.Described;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.json.Format.Read;
 import java.lang.reflect.Type;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,27 @@ public final class MappedCodec<T> implements Codec<T> {
     public static <T> Codec<T> custom(Type type, Mapper mapper) {
         // On a copy: a mapper caches what it has used, and would ignore modules for these types from then on.
         return new MappedCodec<>(type, mapper, () -> Additions.lackedBy(mapper.copy()), mapper.isMutable());
+    }
+
+    /** The shape of the type; empty if the mapper cannot read it. This does not count as the codec's first use. */
+    public Optional<Described> describe() {
+        try {
+            Format<T> used = strict;
+            Mapper copy = mapper.copy();
+            Format<T> format = used != null ? used : new Format<>(type, copy, additions.get());
+            return Optional.of(new DescribedJson(format.schema(), copy, this::isReadable));
+        } catch (RuntimeException | LinkageError e) { // an old Jackson may lack a method
+            return Optional.empty();
+        }
+    }
+
+    private boolean isReadable(Bytes encoded) {
+        try {
+            var unused = CommandScope.read(() -> decode(encoded));
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
     private Format<T> strict() {

@@ -56,4 +56,7 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
 
     /** How this mapper treats a type. */
     abstract Shape shape(Type type);
+
+    /** Parses the first value. */
+    abstract Tree parse(Bytes encoded) throws JsonFailure;
 }

@@ -1,11 +1,13 @@
 package io.raftkit.typed.json;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How a mapper treats a declared type, after its modules and annotations. Input for {@link TypeAnalysis}. */
+/** How a mapper treats a declared type, after its modules and annotations. Input for the analyses. */
 interface Shape {
     /** How values are read. */
     enum Kind {
@@ -20,6 +22,14 @@ interface Shape {
         /** A simple value, or one with a deserializer of its own. */
         OTHER
     }
+
+    /**
+     * A field that is read.
+     *
+     * @param type null if the field's annotations say how it is read
+     * @param isSparse whether it is a primitive that is not written while it is 0 or false
+     */
+    record Property(@Nullable Shape type, List<String> aliases, boolean isRequired, boolean isSparse) {}
 
     /** The type without its arguments. */
     Class<?> raw();
@@ -54,4 +64,51 @@ interface Shape {
 
     /** The names that are written, including those of getters without a field. */
     Set<String> writtenNames();
+
+    /** The fields that are read, by their names in JSON. */
+    Map<String, Property> properties() throws JsonFailure;
+
+    /** The names that are skipped when a value is read. */
+    Set<String> ignoredNames();
+
+    /** The names that {@code JsonIgnoreProperties} excludes from both writing and reading. */
+    Set<String> removedNames();
+
+    /** Whether code or annotations of the application decide the JSON, so that it does not follow from the type. */
+    boolean hasOwnFormat() throws JsonFailure;
+
+    /** Whether a type with fields can also be created from a string or a number. */
+    boolean readsScalars() throws JsonFailure;
+
+    /** The keys of a map; null if they have a format of their own. */
+    @Nullable
+    Shape key() throws JsonFailure;
+
+    /** Where a value has its tag; null if the tags that are read cannot be listed. */
+    @Nullable
+    String tagging() throws JsonFailure;
+
+    /** The subtypes with explicit names, of which each may have several. */
+    Map<String, Class<?>> namedSubtypes();
+
+    /** Whether a serializer or deserializer is one of Jackson or of this package. */
+    static boolean isStandard(Object handler) {
+        return Stream.of("com.fasterxml.jackson.", "tools.jackson.", Shape.class.getPackageName() + ".")
+                .anyMatch(handler.getClass().getName()::startsWith);
+    }
+
+    /** The result of {@link #tagging()} for these settings. */
+    default @Nullable String taggingBy(JsonTypeInfo.Id id, JsonTypeInfo.As inclusion, String field) {
+        boolean isListed = id == JsonTypeInfo.Id.NAME
+                || id == JsonTypeInfo.Id.SIMPLE_NAME
+                || (raw().isSealed() && id != JsonTypeInfo.Id.CUSTOM);
+        return !isListed
+                ? null
+                : switch (inclusion) {
+                    case PROPERTY, EXISTING_PROPERTY -> SchemaAnalysis.TAG_FIELD + field;
+                    case WRAPPER_OBJECT -> "object";
+                    case WRAPPER_ARRAY -> "array";
+                    default -> null;
+                };
+    }
 }

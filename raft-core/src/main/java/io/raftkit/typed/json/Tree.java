@@ -1,0 +1,74 @@
+package io.raftkit.typed.json;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parsed JSON, for either Jackson. An object may have a name twice: a tag {@code type}, and a field of that name.
+ *
+ * @param name its name in the enclosing object, or empty
+ * @param text that of a scalar, as it is written
+ */
+record Tree(String name, Token token, String text, List<Tree> children) {
+    enum Token {
+        OBJECT,
+        ARRAY,
+        TEXT,
+        NUMBER,
+        BOOLEAN,
+        NULL
+    }
+
+    /** Collects the tokens of a parser. */
+    static final class Builder {
+        private final Deque<Tree> open = new ArrayDeque<>();
+        private String name = "";
+
+        /** Takes a token by the name of its {@code JsonToken}. Returns the value once it is whole. */
+        @Nullable
+        Tree add(String token, @Nullable String text) {
+            return switch (token) {
+                case "FIELD_NAME", "PROPERTY_NAME" -> {
+                    name = String.valueOf(text);
+                    yield null;
+                }
+                case "START_OBJECT", "START_ARRAY" -> {
+                    open.push(new Tree(
+                            name, token.equals("START_ARRAY") ? Token.ARRAY : Token.OBJECT, "", new ArrayList<>()));
+                    name = "";
+                    yield null;
+                }
+                case "END_OBJECT", "END_ARRAY" -> finish(open.pop());
+                case "VALUE_NULL" -> scalar(Token.NULL, text);
+                case "VALUE_TRUE", "VALUE_FALSE" -> scalar(Token.BOOLEAN, text);
+                case "VALUE_NUMBER_INT", "VALUE_NUMBER_FLOAT" -> scalar(Token.NUMBER, text);
+                default -> scalar(Token.TEXT, text);
+            };
+        }
+
+        private @Nullable Tree scalar(Token token, @Nullable String text) {
+            return finish(new Tree(name, token, String.valueOf(text), List.of()));
+        }
+
+        private @Nullable Tree finish(Tree value) {
+            name = "";
+            if (open.isEmpty()) {
+                return value;
+            }
+            open.element().children.add(value);
+            return null;
+        }
+    }
+
+    boolean isScalar() {
+        return token != Token.OBJECT && token != Token.ARRAY;
+    }
+
+    /** Its name, as the key of a map. */
+    Tree key() {
+        return new Tree("", Token.TEXT, name, List.of());
+    }
+}

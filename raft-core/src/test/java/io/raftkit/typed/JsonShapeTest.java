@@ -1,0 +1,175 @@
+package io.raftkit.typed;
+
+import static io.raftkit.shapes.Change.Kind.ADDITION;
+import static io.raftkit.shapes.Change.Kind.CONFLICT;
+import static io.raftkit.shapes.Change.Kind.IGNORED_FIELD;
+import static io.raftkit.shapes.Change.Kind.LOST_FIELD;
+import static io.raftkit.shapes.Change.Kind.LOST_VALUE;
+import static io.raftkit.typed.JsonChangeTest.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkit.shapes.Change;
+import io.raftkit.shapes.Described;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The shapes of types as JSON, and their differences. */
+class JsonShapeTest {
+    record Deposit(String account, int amount) {}
+
+    record Reordered(int amount, Optional<String> account) {}
+
+    record Renamed(String account, int cents) {}
+
+    record Kept(String account, @JsonProperty("amount") int cents) {}
+
+    record Aliased(String account, @JsonAlias("amount") int cents) {}
+
+    @JsonIgnoreProperties("amount")
+    record Replaced(String account, int cents) {}
+
+    record Shorter(String account) {
+        public boolean isEmpty() {
+            return account.isEmpty();
+        }
+    }
+
+    record Wider(String account, long amount) {}
+
+    record Demanding(
+            String account, @JsonProperty(required = true) int amount) {}
+
+    enum Colour {
+        RED,
+        GREEN
+    }
+
+    enum Hue {
+        @JsonAlias("RED")
+        ROSE,
+        BLUE
+    }
+
+    sealed interface Old {
+        record Paint(String type, Map<Colour, Long> stock) implements Old {}
+
+        record Batch(List<Old> all) implements Old {}
+
+        record Close() implements Old {}
+    }
+
+    sealed interface New {
+        record Paint(String type, Map<Hue, Long> stock) implements New {}
+
+        record Batch(List<New> all) implements New {}
+
+        record Shut() implements New {}
+    }
+
+    private static Described described(Codec<?> codec) {
+        return Descriptions.of(codec).orElseThrow();
+    }
+
+    private static List<Change.Kind> kinds(Described earlier, Codec<?> later) {
+        return described(later).changesSince(earlier.shape()).stream()
+                .map(Change::kind)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void recordsAreComparedByTheirJson(Flavour flavour) {
+        Described old = described(JsonCodec.of(Deposit.class));
+        Map.of(
+                        Reordered.class,
+                        List.of(),
+                        Kept.class,
+                        List.of(),
+                        Renamed.class,
+                        List.of(ADDITION, CONFLICT),
+                        Aliased.class,
+                        List.of(ADDITION),
+                        Replaced.class,
+                        List.of(ADDITION, IGNORED_FIELD),
+                        Shorter.class,
+                        List.of(LOST_FIELD),
+                        Wider.class,
+                        List.of(ADDITION),
+                        Demanding.class,
+                        List.of(LOST_VALUE),
+                        Old.class,
+                        List.of(CONFLICT))
+                .forEach((type, expected) -> {
+                    Codec<?> codec = flavour.of(type);
+                    assertThat(kinds(old, codec)).as("%s", type).isEqualTo(expected);
+                    assertThat(described(codec).shape())
+                            .as("%s", type)
+                            .isEqualTo(described(JsonCodec.of(type)).shape());
+                });
+        assertThat(described(flavour.of(Renamed.class))
+                        .changesSince(old.shape())
+                        .get(1)
+                        .text())
+                .contains("Renamed.amount", "cents", "@JsonAlias(\"amount\")", "@JsonIgnoreProperties(\"amount\")");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void subtypesAndConstantsAreFoundInRecursiveTypes(Flavour flavour) {
+        Described old = described(flavour.of(Old.class));
+        Described now = described(flavour.of(New.class));
+
+        assertThat(now.changesSince(old.shape()))
+                .containsExactlyInAnyOrder(
+                        new Change(ADDITION, "the type Shut of New"),
+                        new Change(LOST_VALUE, "the type Close of New"),
+                        new Change(ADDITION, "the constant Hue.ROSE"),
+                        new Change(ADDITION, "the constant Hue.BLUE"),
+                        new Change(LOST_VALUE, "the constant Hue.GREEN"));
+        assertThat(now.lossAt(json("{'type':'Paint','type':'oil','stock':{'RED':1}}"), old.shape()))
+                .isEmpty();
+        assertThat(now.lossAt(json("{'stock':{'BLUE':1},'type':'Paint'}"), old.shape()))
+                .contains(new Change(LOST_VALUE, "the constant Hue.BLUE"));
+        assertThat(now.lossAt(json("{'type':'Batch','a':1,'all':[{'type':'Close'}]}"), now.shape()))
+                .contains(new Change(LOST_VALUE, "the type Close of New"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aValueHasALossExactlyIfTheReaderRefusesIt(Flavour flavour) {
+        Described door = described(flavour.of(Wider.class));
+        for (Class<?> type : List.of(Deposit.class, Aliased.class, Replaced.class, Shorter.class, Demanding.class)) {
+            Codec<?> codec = flavour.of(type);
+            Described reader = described(codec);
+            for (String text : List.of(
+                    "{}",
+                    "{'amount':1}",
+                    "{'amount':null}",
+                    "{'amount':'1'}",
+                    "{'amount':5.99}",
+                    "{'amount':2147483648}",
+                    "{'amount':-2147483648}",
+                    "{'cents':1}",
+                    "{'empty':true}",
+                    "{'a':null}",
+                    "{'a':[]}",
+                    "[]")) {
+                boolean isRefused = catchThrowable(() -> Flavour.command(codec, json(text))) != null;
+                for (Described asked : List.of(door, reader)) {
+                    assertThat(asked.lossAt(json(text), reader.shape())
+                                    .filter(loss -> loss.kind() != IGNORED_FIELD)
+                                    .isPresent())
+                            .as("%s at %s", type, text)
+                            .isEqualTo(isRefused);
+                }
+            }
+        }
+    }
+}
