@@ -192,6 +192,12 @@ public final class GroupBuilder {
         return this;
     }
 
+    /** See {@link RaftNodeBuilder#holdVersion}. */
+    public GroupBuilder holdVersion(boolean value) {
+        node.holdVersion(value);
+        return this;
+    }
+
     /** See {@link RaftNodeBuilder#outvoteReplicas}. */
     public GroupBuilder outvoteReplicas(boolean value) {
         node.outvoteReplicas(value);

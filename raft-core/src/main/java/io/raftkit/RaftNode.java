@@ -101,6 +101,23 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
+     * The application version that this node lets come into force. That is its own once it has applied the committed
+     * entries and does not {@linkplain RaftNodeBuilder#holdVersion hold} it, and the one in force until then.
+     */
+    public int declaredVersion() {
+        return monitor.declaredVersion();
+    }
+
+    /**
+     * Lets a {@linkplain RaftNodeBuilder#holdVersion held} version come into force, which ends the way back. Works at any
+     * member, and may be repeated. The future completes when the version is in force. It fails with {@code
+     * InvalidRequestException}, and without an effect, unless all members have run that version.
+     */
+    public CompletableFuture<Void> confirmVersion(int version) {
+        return requests.confirmVersion(version).thenAccept(inForce -> {});
+    }
+
+    /**
      * Makes one attempt to propose a command. Prefer a {@link Session}, which retries and applies each command once.
      * The future completes with the state machine's result once the command is committed and applied: by this node if
      * it leads, otherwise by the leader, to which the command is forwarded.

@@ -65,6 +65,7 @@ public final class RaftNodeBuilder {
     private boolean neverBootstraps;
     private boolean outvotesReplicas = true;
     private Duration linger = DEFAULT_LINGER;
+    private boolean holdsVersion;
     private Levels levels = new Levels(Levels.NEWEST, 0);
 
     RaftNodeBuilder() {}
@@ -232,13 +233,23 @@ public final class RaftNodeBuilder {
     /**
      * The version of the commands that the state machine on this node understands; default 0. Each command is applied
      * with the lowest version that all members have declared, see {@code ApplyContext.applicationVersion}. So a new
-     * kind of command, or a new meaning of an old one, comes into force on all nodes at the same entry.
+     * kind of command, or a new meaning of an old one, comes into force on all nodes at the same entry. A node declares
+     * its version once it has applied the committed entries.
      */
     public RaftNodeBuilder applicationVersion(int value) {
         if (value < 0) {
             throw new IllegalArgumentException("applicationVersion must not be negative, but is " + value);
         }
         levels = new Levels(levels.features(), value);
+        return this;
+    }
+
+    /**
+     * Whether a higher {@link #applicationVersion}, or changed types of commands or state, wait for {@link
+     * RaftNode#confirmVersion}; default false. Until then, every member can go back. A new cluster needs no confirmation.
+     */
+    public RaftNodeBuilder holdVersion(boolean value) {
+        holdsVersion = value;
         return this;
     }
 
@@ -290,7 +301,8 @@ public final class RaftNodeBuilder {
                 levels,
                 outvotesReplicas && config.compareReplicas(),
                 NodeLimits.NONE,
-                neverBootstraps);
+                neverBootstraps,
+                holdsVersion);
         ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
         if (isNonBlocking && application.isOnDisk()) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");

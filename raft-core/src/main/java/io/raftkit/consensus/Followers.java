@@ -88,7 +88,7 @@ final class Followers {
 
     /** The highest levels that all members support. A member that has not reported counts with the levels in use. */
     Levels understoodByAll() {
-        Levels lowest = server.levels;
+        Levels lowest = server.levels.declared();
         for (Map.Entry<NodeId, Progress> follower : progress.entrySet()) {
             if (!follower.getKey().equals(server.self)) {
                 lowest = lowest.lowest(follower.getValue().levels());

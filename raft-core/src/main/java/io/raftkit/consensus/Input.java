@@ -100,6 +100,14 @@ public sealed interface Input {
         }
     }
 
+    /** The application version, which was {@linkplain RaftCore#withholdVersion withheld}, may come into force. */
+    record VersionReleased() implements Input {
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.onVersionReleased(this);
+        }
+    }
+
     /**
      * A server has connected to this one, which belongs to no cluster.
      *
@@ -180,6 +188,8 @@ public sealed interface Input {
         R onDisconnected(Disconnected input);
 
         R onHostChanged(HostChanged input);
+
+        R onVersionReleased(VersionReleased input);
 
         R onCalled(Called input);
 

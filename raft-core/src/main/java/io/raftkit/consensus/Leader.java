@@ -207,6 +207,13 @@ final class Leader extends Role {
     }
 
     @Override
+    public Role onVersionReleased(Input.VersionReleased released) {
+        server.levels.releaseVersion();
+        membership.raiseLevels();
+        return this;
+    }
+
+    @Override
     public Role onPropose(Input.Propose propose) {
         List<Proposal> proposals = propose.proposals();
         if (transfer.isUnderWay()) {

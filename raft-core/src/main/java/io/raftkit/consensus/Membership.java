@@ -262,6 +262,10 @@ final class Membership {
         catchingUp.keySet().removeIf(id -> pending == null && !followers.isAlive(id));
         advance();
         moved(server.self, server.unrecordedAddress());
+        raiseLevels();
+    }
+
+    void raiseLevels() {
         if (isFree()) {
             withHigherLevels().ifPresent(this::append);
         }

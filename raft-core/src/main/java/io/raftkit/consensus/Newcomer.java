@@ -140,7 +140,7 @@ final class Newcomer extends Role {
     }
 
     private static Message.Join request(Server server, Member self, boolean returns) {
-        return new Message.Join(self, server.levels, Bytes.EMPTY, "", returns);
+        return new Message.Join(self, server.levels.supported(), Bytes.EMPTY, "", returns);
     }
 
     private static Member self(Server server, List<Endpoint> members, Suffrage suffrage) {
@@ -243,7 +243,9 @@ final class Newcomer extends Role {
         ClusterId proposed = proposal == null ? ClusterId.NONE : proposal.clusterId();
         List<Endpoint> firstMembers = request == null ? members : List.of();
         server.outbox.send(
-                peer, new Message.Introduce(server.incarnation, proposed, nonce, echo, firstMembers, server.levels));
+                peer,
+                new Message.Introduce(
+                        server.incarnation, proposed, nonce, echo, firstMembers, server.levels.supported()));
     }
 
     /**
@@ -366,6 +368,9 @@ final class Newcomer extends Role {
 
     /** Starts the first election early: there is no leader that it could disturb. */
     private Role bootstrap(Configuration first) {
+        if (server.log.lastIndex() == 0) {
+            server.levels.releaseVersion(); // there is nothing to replay, and no earlier version
+        }
         server.bootstrap(first);
         if (server.log.lastIndex() > 1) {
             server.continueAfterRecovery(server.log.lastIndex());

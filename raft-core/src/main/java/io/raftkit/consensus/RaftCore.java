@@ -315,6 +315,11 @@ public final class RaftCore {
         server.isBehind = isBehind;
     }
 
+    /** Reports no application version until {@link Input.VersionReleased}, unless it begins a cluster. Before any step. */
+    public void withholdVersion() {
+        server.levels.withholdVersion();
+    }
+
     /** Whether this server was told of its removal, and has no later configuration. */
     public boolean knowsItsRemoval() {
         return server.knowsItsRemoval();

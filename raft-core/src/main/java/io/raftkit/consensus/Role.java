@@ -244,6 +244,12 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
     }
 
     @Override
+    public Role onVersionReleased(Input.VersionReleased released) {
+        server.levels.releaseVersion();
+        return this;
+    }
+
+    @Override
     public Role onCalled(Input.Called called) {
         return this;
     }

@@ -79,8 +79,7 @@ final class Server {
     /** Whether that configuration makes this server a voter. */
     private boolean isAdmittedVoter;
 
-    /** The levels that this server supports. */
-    final Levels levels;
+    final OwnLevels levels;
 
     /** The levels that the other members named when they met this server to begin the cluster. Not durable. */
     final Map<NodeId, Levels> levelsOfFirstMembers = new TreeMap<>();
@@ -105,7 +104,7 @@ final class Server {
         this.outbox = new Outbox(self, log.lastIndex(), now);
         this.hardState = state.log().hardState();
         this.address = state.address();
-        this.levels = state.levels();
+        this.levels = new OwnLevels(state.levels());
         this.quietness = new Quietness(this, state.beats());
         logged(state.log().lastTimestamp());
         configurations.append(state.log().configurations());
@@ -199,9 +198,9 @@ final class Server {
         return wantsSessions;
     }
 
-    /** The levels that this server supports, if the cluster does not use all of them yet. */
+    /** The levels that this server declares, if the cluster does not use all of them yet. */
     Levels unusedLevels() {
-        return configuration().levels().covers(levels) ? Levels.NONE : levels;
+        return configuration().levels().covers(levels.declared()) ? Levels.NONE : levels.declared();
     }
 
     /**

@@ -5,7 +5,9 @@ import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.util.AbstractList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
 public final class Parts extends AbstractList<StateMachine> implements RiskSource {
@@ -31,6 +33,13 @@ public final class Parts extends AbstractList<StateMachine> implements RiskSourc
     @Override
     public int size() {
         return parts.size();
+    }
+
+    /** The first comes first. */
+    public Map<String, StateMachine> byName() {
+        Map<String, StateMachine> named = new LinkedHashMap<>();
+        parts.forEach(part -> named.put(part.address().name(), part.machine()));
+        return named;
     }
 
     boolean hasInForce(Address address, int applicationVersion) {

@@ -1,8 +1,6 @@
 package io.raftkit.recovery;
 
-import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
-import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.SnapshotMetadata;
@@ -14,7 +12,6 @@ import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Applies the entries of a log without a node, to make a snapshot of them. */
 public final class LogReplay {
@@ -22,7 +19,7 @@ public final class LogReplay {
     private final int applicationVersion;
     private LogId last = LogId.ZERO;
     private long timestamp;
-    private @Nullable Configuration configuration;
+
     private long configurationIndex;
 
     /** A replay into an empty state machine. */
@@ -37,36 +34,33 @@ public final class LogReplay {
      */
     public LogReplay(StateMachine machine, int applicationVersion) {
         this.applicationVersion = applicationVersion;
-        this.state = new ReplicatedState(ApplicationState.of(machine), new EventFeed());
+        this.state = new ReplicatedState(ApplicationState.of(machine), new EventFeed(), applicationVersion);
     }
 
     /** Applies the next entry. */
     public void apply(LogEntry entry) {
         if (entry.type() == EntryType.CONFIGURATION) {
-            Levels before = levels();
-            configuration = Configuration.decode(entry.payload());
-            state.levelsChange(before, levels());
             configurationIndex = entry.index();
-        } else if (entry.type() != EntryType.NO_OP) {
-            state.apply(entry, levels(), Math.max(applicationVersion, levels().application()));
+        }
+        if (!state.follow(entry) && entry.type() != EntryType.NO_OP) {
+            state.apply(
+                    entry,
+                    state.levels(),
+                    Math.max(applicationVersion, state.levels().application()));
         }
         last = entry.id();
         timestamp = entry.timestamp();
     }
 
-    private Levels levels() {
-        return configuration == null ? Levels.NONE : configuration.levels();
-    }
-
     /** Describes the snapshot; empty if no entry had a configuration. */
     public Optional<SnapshotMetadata> metadata() {
-        return Optional.ofNullable(configuration)
+        return Optional.ofNullable(state.configuration())
                 .map(latest -> new SnapshotMetadata(last, configurationIndex, latest, timestamp));
     }
 
     /** Writes the state as a snapshot holds it. */
     public void writeTo(OutputStream target) throws IOException {
-        try (Capture capture = state.capture(levels())) {
+        try (Capture capture = state.capture(state.levels())) {
             capture.writeTo(target);
         }
     }

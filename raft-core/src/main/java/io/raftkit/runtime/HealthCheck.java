@@ -14,6 +14,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.version.Rollout;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ final class HealthCheck {
     private volatile @Nullable Duration connectedAt;
 
     private final OtherClusters otherClusters;
+    private final Rollout rollout;
 
     @Inject
     HealthCheck(
@@ -59,7 +61,9 @@ final class HealthCheck {
             ReplicaComparison comparison,
             SnapshotInstaller installer,
             ServiceProbe probe,
-            OtherClusters otherClusters) {
+            OtherClusters otherClusters,
+            Rollout rollout) {
+        this.rollout = rollout;
         this.otherClusters = otherClusters;
         this.settings = settings;
         this.trust = trust;
@@ -120,6 +124,8 @@ final class HealthCheck {
             problems.add(problem(Cause.NO_LEADER, symptom.stopsReads(), what));
         } else if (symptom != null) {
             problems.add(symptom);
+        } else if (problems.isEmpty() && rollout.isProving(status.configuration())) {
+            problems.add(problem(Cause.BEHIND, true, "applies its log before it declares its version"));
         }
         return problems;
     }

@@ -9,6 +9,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.StateRebuild;
+import io.raftkit.runtime.apply.VersionDeclarer;
 import io.raftkit.runtime.checksum.FirstState;
 import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
@@ -59,6 +60,10 @@ interface NodeComponent extends StartedNode {
     DamageWatch damageWatch();
 
     VersionCheck versionCheck();
+
+    ShapeCheck shapeCheck();
+
+    VersionDeclarer versionDeclarer();
 
     SnapshotSender snapshotSender();
 

@@ -47,6 +47,18 @@ public final class NodeMonitor {
         return started().status();
     }
 
+    /** See {@code RaftNode.declaredVersion}. */
+    public int declaredVersion() {
+        NodeComponent started = node.get();
+        if (started == null) {
+            return 0;
+        }
+        int own = settings.levels().application();
+        return started.rollout().isReleased()
+                ? own
+                : Math.min(own, started.status().configuration().levels().application());
+    }
+
     /** See {@code RaftNode.supportedLevels}. */
     public Levels supportedLevels() {
         return settings.levels();

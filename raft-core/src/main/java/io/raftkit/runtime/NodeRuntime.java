@@ -163,6 +163,8 @@ public final class NodeRuntime implements AutoCloseable {
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
             NodeComponent wired =
                     DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, trust, core);
+            wired.shapeCheck().run(start, wired.status().configuration());
+            wired.versionDeclarer().start();
             early.lifecycle().onFailure(cause -> failed(wired, cause));
             early.diskPolicy()
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
@@ -218,6 +220,7 @@ public final class NodeRuntime implements AutoCloseable {
                 state,
                 settings.random(),
                 loops.raft().nanoTime());
+        core.withholdVersion();
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;
     }

@@ -8,6 +8,7 @@ import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class RiskCheck {
     private final Gauges gauges;
 
     private final OtherClusters otherClusters;
+    private final Rollout rollout;
 
     @Inject
     RiskCheck(
@@ -36,7 +38,9 @@ final class RiskCheck {
             DamageWatch damage,
             NodePorts ports,
             ReplicaComparison comparison,
-            OtherClusters otherClusters) {
+            OtherClusters otherClusters,
+            Rollout rollout) {
+        this.rollout = rollout;
         this.otherClusters = otherClusters;
         this.settings = settings;
         this.early = early;
@@ -54,6 +58,7 @@ final class RiskCheck {
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         risks.addAll(damage.risks());
+        rollout.risk(status.configuration()).ifPresent(risks::add);
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }

@@ -69,6 +69,9 @@ public sealed interface SessionRequest {
     /** Ends a session. */
     record Close(long session) implements SessionRequest {}
 
+    /** A member declares or confirms a version of the application. From feature level 3 on; clients cannot send it. */
+    record Declare(Bytes content) implements SessionRequest {}
+
     /** A session that has been silent since the entry at {@code since}. */
     record Silent(long session, long since) {}
 
@@ -97,6 +100,13 @@ public sealed interface SessionRequest {
     byte EXPIRE = 5;
     byte SKIP = 6;
     byte APPLY_PREPARED = 7;
+
+    byte DECLARE = 8;
+
+    /** Whether an encoded request is a {@link Declare}. */
+    static boolean declares(Bytes encoded) {
+        return !encoded.isEmpty() && encoded.at(0) == DECLARE;
+    }
 
     /** Whether the encoded request opens a session, and so belongs to none yet. */
     static boolean opens(Bytes encoded) {
@@ -130,6 +140,9 @@ public sealed interface SessionRequest {
                     : write(KEEP_ALIVE, alive.session(), alive.answered(), alive.keepFrom(), alive.keep());
         } else if (this instanceof Close close) {
             return write(CLOSE, close.session());
+        } else if (this instanceof Declare declare) {
+            Bytes content = declare.content();
+            return write(1 + content.length(), target -> target.put(DECLARE).put(content.asByteBuffer()));
         }
         Expire expire = (Expire) this;
         List<Silent> sessions = expire.sessions();
@@ -190,6 +203,7 @@ public sealed interface SessionRequest {
                     source.remaining() == 4 * Long.BYTES
                             ? new KeepAlive(source.getLong(), source.getLong(), source.getLong(), source.getLong())
                             : new KeepAlive(source.getLong(), source.getLong());
+                case DECLARE -> new Declare(encoded.slice(1));
                 case CLOSE -> new Close(source.getLong());
                 case EXPIRE -> new Expire(source.getLong(), silent(source));
                 case SKIP ->

@@ -1,6 +1,11 @@
 package io.raftkit.shapes;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.Capture;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +28,33 @@ public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, B
     /** The scope of this thread; null outside a snapshot. */
     public static @Nullable SnapshotScope current() {
         return CURRENT.get();
+    }
+
+    /** Captures a state in this scope, in which it is also written. */
+    public Capture capture(StateMachine machine) {
+        Capture state = run(machine::capture);
+        return new Capture() {
+            @Override
+            public void writeTo(OutputStream target) throws IOException {
+                run(() -> {
+                    state.writeTo(target);
+                    return target;
+                });
+            }
+
+            @Override
+            public void close() {
+                state.close();
+            }
+        };
+    }
+
+    /** Restores a state in this scope. */
+    public void restore(StateMachine machine, InputStream source) throws IOException {
+        run(() -> {
+            machine.restore(source);
+            return source;
+        });
     }
 
     /** Runs work in this scope. */

@@ -59,6 +59,7 @@ class DispatchTest {
             new Input.Disconnected(N2),
             new Input.Congested(N2),
             new Input.HostChanged(N2),
+            new Input.VersionReleased(),
             new Input.Called(N2, true),
             new Input.WriteFailed(),
             new Input.Persisted(1),

@@ -6,7 +6,6 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
-import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RequestId;
@@ -68,6 +67,7 @@ public final class Applier {
     private final SnapshotTaker snapshotTaker;
     private final StateCommitter committer;
     private final StateTrust trust;
+    private final ReplayGuard guard;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventReporter reporter;
@@ -81,8 +81,9 @@ public final class Applier {
     private volatile boolean isRestoring;
     private volatile boolean isPaused;
 
-    // As of the last applied entry. The configuration is null until one is applied or restored.
-    private @Nullable Configuration configuration;
+    private volatile Runnable afterApplying = () -> {};
+
+    // As of the last applied entry.
     private long configurationIndex;
     private long lastTerm;
     private long lastTimestamp;
@@ -113,6 +114,7 @@ public final class Applier {
             SnapshotTaker snapshotTaker,
             StateCommitter committer,
             StateTrust trust,
+            ReplayGuard guard,
             Lifecycle lifecycle,
             Measurements measurements,
             EventReporter reporter) {
@@ -132,9 +134,15 @@ public final class Applier {
         this.committer = committer;
         committer.connect(this::metadata, this::schedule);
         this.trust = trust;
+        this.guard = guard;
         this.lifecycle = lifecycle;
         this.measurements = measurements;
         this.reporter = reporter;
+    }
+
+    /** Sets the task that follows each batch and each snapshot that is restored. */
+    void afterApplying(Runnable task) {
+        afterApplying = task;
     }
 
     /** From any thread. */
@@ -187,7 +195,7 @@ public final class Applier {
         }
         long begun = loops.apply().nanoTime();
         List<LogEntry> entries = batch.subList(0, applyWithinTime(batch, begun));
-        if (isHalfRestored) {
+        if (isHalfRestored || entries.isEmpty()) {
             return;
         }
         long applyNanos = loops.apply().nanoTime() - begun;
@@ -205,6 +213,7 @@ public final class Applier {
         long bytes = LogEntry.sizeBytes(entries);
         committer.applied(lastApplied, bytes); // first: a snapshot may commit the state
         snapshotTaker.applied(entries, bytes, applyNanos, this::metadata);
+        afterApplying.run();
         if (lastApplied < commitIndex) {
             schedule();
         }
@@ -215,6 +224,10 @@ public final class Applier {
         int count = 0;
         do {
             int end = Math.min(batch.size(), count + ENTRIES_BETWEEN_CHECKS);
+            end = count + guard.admit(batch.subList(count, end), state.levels());
+            if (end == count) {
+                break;
+            }
             applyAll(batch.subList(count, end));
             count = end;
         } while (count < batch.size()
@@ -232,6 +245,7 @@ public final class Applier {
             try {
                 result = apply(entry);
             } catch (StateMachineException e) {
+                Configuration configuration = state.configuration();
                 if (configuration == null) {
                     throw e;
                 }
@@ -272,13 +286,8 @@ public final class Applier {
         if (entry.index() != lastApplied + 1) {
             throw new IllegalStateException(settings + " cannot apply " + entry.id() + " after " + lastApplied);
         }
-        Bytes result = Bytes.EMPTY;
-        if (entry.type() == EntryType.COMMAND || entry.type() == EntryType.SESSION) {
-            result = applyCommand(entry);
-        } else if (entry.type() == EntryType.CONFIGURATION) {
-            Levels before = levels();
-            configuration = Configuration.decode(entry.payload());
-            state.levelsChange(before, levels());
+        Bytes result = state.follow(entry) || entry.type() == EntryType.NO_OP ? Bytes.EMPTY : applyCommand(entry);
+        if (entry.type() == EntryType.CONFIGURATION) {
             configurationIndex = entry.index();
         }
         checksums.applied(entry.index());
@@ -288,17 +297,13 @@ public final class Applier {
         return result;
     }
 
-    private Levels levels() {
-        return configuration == null ? Levels.NONE : configuration.levels();
-    }
-
     private Bytes applyCommand(LogEntry entry) {
         if (!isMachineUsed) {
             isMachineUsed = true;
             application.markUsed();
         }
         try {
-            return state.apply(entry, levels(), settings.levels().application());
+            return state.apply(entry, state.levels(), settings.levels().application());
         } catch (StateMachineException e) {
             throw new StateMachineException(
                     settings + ": the state machine threw an exception at entry " + entry.id() + ": " + e.getMessage(),
@@ -310,6 +315,7 @@ public final class Applier {
     }
 
     private SnapshotMetadata metadata() {
+        Configuration configuration = state.configuration();
         if (configuration == null) {
             throw new IllegalStateException(settings + " has applied " + lastApplied + " but no configuration");
         }
@@ -319,7 +325,7 @@ public final class Applier {
     /** Frees disk space: commits the state or takes a snapshot, and keeps none of the log that it covers. */
     public void compactLog(String reason) {
         loops.apply().execute(lifecycle.guard(() -> {
-            if (configuration == null || isHalfRestored) {
+            if (state.configuration() == null || isHalfRestored) {
                 return;
             }
             if (application.isOnDisk()) {
@@ -339,7 +345,7 @@ public final class Applier {
     public CompletableFuture<Snapshot> takeSnapshot(long index) {
         CompletableFuture<Snapshot> answer = snapshotTaker.request();
         loops.apply().execute(lifecycle.guard(() -> {
-            if (configuration == null || isHalfRestored || lastApplied < index) {
+            if (state.configuration() == null || isHalfRestored || lastApplied < index) {
                 answer.completeExceptionally(new InvalidRequestException(
                         settings + " has not applied entry " + index + " yet: there is no state to save"));
             } else {
@@ -374,7 +380,7 @@ public final class Applier {
         return isPaused || trust.isUnusable();
     }
 
-    /** Keeps the state from passing the snapshot that is to replace it. On the apply loop, as are the next four. */
+    /** Keeps the state from passing the snapshot that is to replace it. On the apply loop, as are the next five. */
     void pause(boolean value) {
         isPaused = value;
         schedule();
@@ -390,6 +396,10 @@ public final class Applier {
         return Math.max(
                 Math.max(lastApplied, trust.startIndex()),
                 latest().map(Snapshot::index).orElse(0L));
+    }
+
+    long commitIndex() {
+        return commitIndex;
     }
 
     boolean isWritingSnapshot() {
@@ -468,7 +478,7 @@ public final class Applier {
     }
 
     private void continueAfter(Snapshot snapshot) {
-        configuration = snapshot.metadata().configuration();
+
         configurationIndex = snapshot.metadata().configurationIndex();
         lastTerm = snapshot.lastIncluded().term();
         lastTimestamp = snapshot.metadata().timestamp();
@@ -480,6 +490,7 @@ public final class Applier {
         comparison.restored(lastApplied);
         sessionExpiry.applied(proposals::propose);
         committer.restored(snapshot);
+        afterApplying.run();
         schedule();
     }
 }

@@ -47,6 +47,9 @@ public final class StateRebuild {
     /** Election timeouts without progress, after which the source is dropped, or the rebuild fails if there is none. */
     private static final int MAX_SILENT_TIMEOUTS = 6;
 
+    /** The same if the node can go on without a snapshot: after a restart of all members, none may have one. */
+    private static final int OPTIONAL_TIMEOUTS = 2;
+
     /** Election timeouts for which a leader waits until another voter has taken over. */
     private static final int HANDOVER_TIMEOUTS = 3;
 
@@ -130,6 +133,24 @@ public final class StateRebuild {
         }
     }
 
+    /**
+     * Pauses applying, and fetches a snapshot of all committed entries. On the apply loop.
+     *
+     * @param withoutSource runs if that fails, before applying goes on
+     */
+    synchronized void insteadOfReplay(boolean isRequired, Runnable withoutSource) {
+        applier.pause(true);
+        if (!isUnderWay) {
+            isUnderWay = true;
+            namedSource = null;
+            trust.skipping();
+            inbox.offer(new Input.HostChanged(settings.self()));
+            attempt =
+                    new Attempt(suitableSources(), isRequired ? MAX_SILENT_TIMEOUTS : OPTIONAL_TIMEOUTS, withoutSource);
+            attempt.ask();
+        }
+    }
+
     private synchronized void begin(@Nullable NodeId source) {
         if (!isUnderWay) {
             isUnderWay = true;
@@ -137,7 +158,7 @@ public final class StateRebuild {
             execute(() -> {
                 trust.rebuilding(true);
                 inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
-                attempt = new Attempt(source == null ? suitableSources() : List.of(source));
+                attempt = new Attempt(source == null ? suitableSources() : List.of(source), MAX_SILENT_TIMEOUTS, null);
                 attempt.ask();
             });
         }
@@ -197,7 +218,14 @@ public final class StateRebuild {
         private boolean isAsking = true;
         private boolean isReceived;
 
-        Attempt(List<NodeId> sources) {
+        /** Null if the state is to be replaced, and not only continued. */
+        private final @Nullable Runnable withoutSource;
+
+        private int silentTimeouts;
+
+        Attempt(List<NodeId> sources, int silentTimeouts, @Nullable Runnable withoutSource) {
+            this.silentTimeouts = silentTimeouts;
+            this.withoutSource = withoutSource;
             this.asked = sources;
             this.sources = new ArrayList<>(sources);
         }
@@ -206,7 +234,7 @@ public final class StateRebuild {
             if (!isAsking) {
                 return;
             }
-            if (apply.nanoTime() - progressedAt > MAX_SILENT_TIMEOUTS * electionTimeout) {
+            if (apply.nanoTime() - progressedAt > silentTimeouts * electionTimeout) {
                 sources.removeIf(each -> source == null || each.equals(source));
                 source = null;
                 progressed();
@@ -225,8 +253,9 @@ public final class StateRebuild {
         }
 
         void offered(NodeId from, @Nullable Snapshot snapshot) {
-            boolean isHandingOver =
-                    availability.isLeader() && apply.nanoTime() - begunAt < HANDOVER_TIMEOUTS * electionTimeout;
+            boolean isHandingOver = withoutSource == null
+                    && availability.isLeader()
+                    && apply.nanoTime() - begunAt < HANDOVER_TIMEOUTS * electionTimeout;
             if (!isAsking || isHandingOver || !sources.contains(from)) {
                 return;
             }
@@ -234,10 +263,11 @@ public final class StateRebuild {
                 LOG.info("{} rebuilds its state from {}", settings, from);
                 source = from;
                 applier.pause(true);
-                minIndex = Math.max(1, applier.newestOwnIndex());
+                minIndex = Math.max(withoutSource == null ? 1 : applier.commitIndex(), applier.newestOwnIndex());
                 chosenAt = apply.nanoTime();
                 progressed();
             } else if (from.equals(source)) {
+                silentTimeouts = MAX_SILENT_TIMEOUTS;
                 if (snapshot == null || applier.isWritingSnapshot()) {
                     if (apply.nanoTime() - chosenAt < MAX_WRITING_TIME.toNanos()) {
                         progressed();
@@ -289,7 +319,12 @@ public final class StateRebuild {
         }
 
         private void fail(RaftException reason) {
-            LOG.warn("{}", reason.getMessage());
+            if (withoutSource == null) {
+                LOG.warn("{}", reason.getMessage());
+            } else if (!isReceived) {
+                LOG.info("{}", reason.getMessage());
+                withoutSource.run();
+            }
             end(RETRY_TIMEOUTS).forEach(answer -> answer.completeExceptionally(reason));
         }
 

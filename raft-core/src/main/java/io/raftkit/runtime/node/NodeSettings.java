@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param mayBeOutvoted whether a difference from the majority has consequences, or is only reported
  * @param limits its part of the limits of its host
  * @param neverBootstraps whether it begins no cluster with empty stores
+ * @param holdsVersion whether a new version of the application waits for an operator
  */
 public record NodeSettings(
         GroupId group,
@@ -40,7 +41,8 @@ public record NodeSettings(
         Levels levels,
         boolean mayBeOutvoted,
         NodeLimits limits,
-        boolean neverBootstraps) {
+        boolean neverBootstraps,
+        boolean holdsVersion) {
     public NodeSettings {
         members = List.copyOf(members);
         long named = members.stream().map(Endpoint::id).distinct().count();
@@ -66,7 +68,20 @@ public record NodeSettings(
             boolean isNonBlocking,
             Duration linger,
             Levels levels) {
-        this(group, self, members, joinAs, config, random, isNonBlocking, linger, levels, true, NodeLimits.NONE, false);
+        this(
+                group,
+                self,
+                members,
+                joinAs,
+                config,
+                random,
+                isNonBlocking,
+                linger,
+                levels,
+                true,
+                NodeLimits.NONE,
+                false,
+                false);
     }
 
     /** The settings of a node whose state machine may block, and that delays no requests. */
@@ -94,7 +109,8 @@ public record NodeSettings(
                 levels,
                 mayBeOutvoted,
                 limits,
-                neverBootstraps);
+                neverBootstraps,
+                holdsVersion);
     }
 
     /** These settings, with the limits of a host. */
@@ -111,7 +127,8 @@ public record NodeSettings(
                 levels,
                 mayBeOutvoted,
                 ofHost,
-                neverBootstraps);
+                neverBootstraps,
+                holdsVersion);
     }
 
     /** The id and address of this node. */

@@ -168,6 +168,11 @@ public final class ClientRequests {
         return mend(StartedNode::acceptState);
     }
 
+    /** See {@code RaftNode.confirmVersion}. */
+    public CompletableFuture<Long> confirmVersion(int version) {
+        return mend((started, answer) -> new VersionConfirmation(settings, started, version, answer).begin());
+    }
+
     private CompletableFuture<Long> mend(BiConsumer<StartedNode, CompletableFuture<Long>> request) {
         return submit(Request.ADMINISTRATION, started -> {
             CompletableFuture<Long> answer = new RequestFuture<>(this::isOwnThread);

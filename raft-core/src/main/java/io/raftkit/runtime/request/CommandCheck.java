@@ -47,18 +47,21 @@ public final class CommandCheck {
      * @throws InvalidRequestException if it is refused
      */
     int ofCommand(Bytes command, StartedNode node) {
-        return check(command, node);
+        return check(command, node, false);
     }
 
     /** Checks an encoded request of a session, which would stop all nodes if it were malformed, and its command. */
     int ofRequest(Bytes request, StartedNode node) {
+        if (SessionRequest.declares(request)) {
+            throw new InvalidRequestException("only members may declare versions");
+        }
         if (!(decode(request) instanceof SessionRequest.Apply apply)) {
             return Proposal.UNCHECKED;
         }
         if (apply.ticket() != 0) {
             requireTickets(node.status());
         }
-        return check(apply.command(), node);
+        return check(apply.command(), node, true);
     }
 
     private static SessionRequest decode(Bytes request) {
@@ -82,17 +85,20 @@ public final class CommandCheck {
                 + ", but the cluster is at " + inForce + ": upgrade every member, and check its newestFeatures");
     }
 
-    private int check(Bytes command, StartedNode node) {
+    private int check(Bytes command, StartedNode node, boolean isOfSession) {
         Address address = Address.in(command);
         if (address != null) {
             requireNames(command, node);
         }
         OptionalInt needed = ask(command);
         if (needed.orElse(0) > 0) {
-            requireInForce(needed.getAsInt(), node.status());
+            requireInForce(needed.getAsInt(), node, isOfSession);
         }
         if (address != null) {
-            requireInForce(address, node.status());
+            requireInForce(address, node, isOfSession);
+        }
+        if (!node.rollout().isUniform()) {
+            node.rollout().requireReadable(command, node.status(), isOfSession);
         }
         return needed.isEmpty() ? Proposal.UNCHECKED : settings.levels().application();
     }
@@ -107,16 +113,21 @@ public final class CommandCheck {
     }
 
     /** In the log, a command for a state machine that not all members have would stop those without names. */
-    private void requireInForce(Address address, NodeStatus status) {
+    private void requireInForce(Address address, StartedNode node, boolean isOfSession) {
+        NodeStatus status = node.status();
         if (!names.mayBeMissing(address, status.configuration().levels().application())) {
             return;
         }
-        if (status.leader() == null
+        if (node.rollout().isUndecided(status, isOfSession)
                 && !names.mayBeMissing(address, settings.levels().application())) {
-            throw new NotLeaderException(
-                    settings + " has no leader, and cannot tell whether all members have " + address.name(), null);
+            throw new NotLeaderException(cannotTell(status) + "all members have " + address.name(), null);
         }
         throw new InvalidRequestException(address.missing());
+    }
+
+    private String cannotTell(NodeStatus status) {
+        return settings + (status.leader() == null ? " has no leader" : " has just started")
+                + ", and cannot tell whether ";
     }
 
     private OptionalInt ask(Bytes command) {
@@ -134,16 +145,15 @@ public final class CommandCheck {
      * The configuration need not be committed: a leader appends a version only after all members have declared it, so
      * they can read the command in any case.
      */
-    private void requireInForce(int needed, NodeStatus status) {
+    private void requireInForce(int needed, StartedNode node, boolean isOfSession) {
+        NodeStatus status = node.status();
         int inForce = status.configuration().levels().application();
         if (needed <= inForce) {
             return;
         }
         int own = settings.levels().application();
-        if (needed <= own && status.leader() == null) {
-            throw new NotLeaderException(
-                    settings + " has no leader, and cannot tell whether application version " + needed + " is in force",
-                    null);
+        if (needed <= own && node.rollout().isUndecided(status, isOfSession)) {
+            throw new NotLeaderException(cannotTell(status) + "application version " + needed + " is in force", null);
         }
         throw new InvalidRequestException("the command needs application version " + needed + ", but the cluster is at "
                 + inForce + " (" + settings + " declares " + own + "): send it once all members have declared"

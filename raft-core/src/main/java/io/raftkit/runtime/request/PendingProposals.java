@@ -181,6 +181,11 @@ public final class PendingProposals {
         }
     }
 
+    /** Proposes a request of this node itself. */
+    public CompletableFuture<Applied> submit(SessionRequest request) {
+        return apply(request.encode(), true, Proposal.UNCHECKED);
+    }
+
     /** Proposes a command of a client, which is also told the index. */
     CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
@@ -189,7 +194,7 @@ public final class PendingProposals {
     }
 
     Proposal open(Bytes command, boolean isOfSession, int checkedBy, Answer<?> answer) {
-        String tooLong = whyTooLong(command, checkedBy);
+        String tooLong = whyTooLong(command, isOfSession, checkedBy);
         if (tooLong != null) {
             throw new InvalidRequestException(tooLong);
         }
@@ -215,8 +220,10 @@ public final class PendingProposals {
      *
      * @return null if it fits
      */
-    private @Nullable String whyTooLong(Bytes payload, int checkedBy) {
-        int allowed = settings.config().maxCommandBytes();
+    private @Nullable String whyTooLong(Bytes payload, boolean isOfSession, int checkedBy) {
+        int allowed = isOfSession && SessionRequest.declares(payload)
+                ? peers.maxPayloadBytes()
+                : settings.config().maxCommandBytes();
         if (payload.length() > allowed) {
             return "the command has " + payload.length() + " bytes, and maxCommandBytes and the transport of "
                     + settings + " allow " + allowed;
@@ -236,7 +243,7 @@ public final class PendingProposals {
             if (!proposal.id().origin().equals(from)) {
                 continue;
             }
-            if (whyTooLong(proposal.command(), proposal.checkedBy()) != null) {
+            if (whyTooLong(proposal.command(), proposal.isOfSession(), proposal.checkedBy()) != null) {
                 decide(proposal.id(), Outcome.TOO_LONG, 0, Bytes.EMPTY, null);
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);

@@ -192,6 +192,16 @@ public final class PendingReads {
         this.byIndex = new ReadsByIndex(pending::contains);
     }
 
+    /** Completes when this node has applied every write acknowledged before. */
+    public CompletableFuture<Bytes> catchUp() {
+        return read(null, false);
+    }
+
+    /** Completes when this node has applied an entry. */
+    public CompletableFuture<Bytes> awaitApplied(long index) {
+        return readAt(index, null);
+    }
+
     /**
      * Reads a state that contains every write acknowledged before.
      *
@@ -210,7 +220,7 @@ public final class PendingReads {
     }
 
     /** Reads a state that has applied {@code index}; the present state if that is 0. */
-    CompletableFuture<Bytes> readAt(long index, Bytes query) {
+    CompletableFuture<Bytes> readAt(long index, @Nullable Bytes query) {
         Read answer = new Read(query);
         Batch started = add(index == 0 ? Source.NONE : Source.CLIENT, index, answer);
         if (started != null) {

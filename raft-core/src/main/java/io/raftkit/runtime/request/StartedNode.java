@@ -9,6 +9,7 @@ import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateSpace;
 import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.version.Rollout;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,8 @@ public interface StartedNode {
     SnapshotReader snapshotReader();
 
     StateTrust trust();
+
+    Rollout rollout();
 
     StateSpace space();
 

@@ -3,6 +3,7 @@ package io.raftkit.runtime.session;
 import io.raftkit.consensus.CommandStamp;
 import io.raftkit.damage.StateDamage;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
@@ -15,8 +16,12 @@ import io.raftkit.runtime.checksum.FirstState;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.version.Declaration;
+import io.raftkit.runtime.version.Declarations;
+import io.raftkit.runtime.version.OwnShapes;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -41,12 +46,23 @@ public final class ReplicatedState {
     private final RunChecksums checksums;
     private final Consumer<Bytes> publisher;
     private final @Nullable StateOwner owner;
+    private final OwnShapes shapes;
     private SessionTable sessions = new SessionTable();
     private Bytes resumedLogSizes = Bytes.EMPTY;
+    private @Nullable Configuration configuration;
+    private long versionChanges;
+    private boolean hasContent;
+    private boolean precedesVersionInForce;
 
     /** A state that belongs to no node, and is not compared with that of other members. */
-    public ReplicatedState(ApplicationState application, EventFeed events) {
-        this(application, events, new RunChecksums(false), new FirstState(application), null);
+    public ReplicatedState(ApplicationState application, EventFeed events, int ownVersion) {
+        this(
+                application,
+                events,
+                new RunChecksums(false),
+                new FirstState(application),
+                new OwnShapes(application, ownVersion),
+                null);
     }
 
     @Inject
@@ -55,7 +71,9 @@ public final class ReplicatedState {
             EventFeed events,
             RunChecksums checksums,
             FirstState first,
+            OwnShapes shapes,
             @Nullable StateOwner owner) {
+        this.shapes = shapes;
         this.owner = owner;
         this.first = first;
         this.application = application;
@@ -80,14 +98,61 @@ public final class ReplicatedState {
         return result;
     }
 
-    /**
-     * Applies the levels of a configuration. One entry may bring the revised rules and a named state machine into force
-     * together, so the version before it decides which of them must forget the sessions that they were told of.
-     */
-    public void levelsChange(Levels before, Levels after) {
-        if (before.features() < Levels.REVISED_RULES && after.features() >= Levels.REVISED_RULES) {
+    /** Follows an entry with a configuration or a declaration, and returns whether it is one. */
+    public boolean follow(LogEntry entry) {
+        if (!Declarations.dependOn(entry)) {
+            return false;
+        }
+        Levels before = levels();
+        Declaration inForce = declarations().inForce();
+        if (entry.type() == EntryType.CONFIGURATION) {
+            configuration = Configuration.decode(entry.payload());
+        }
+        // One entry may bring the revised rules and a named state machine into force together, so the version before
+        // it decides which of them must forget the sessions that they were told of.
+        if (before.features() < Levels.REVISED_RULES && levels().features() >= Levels.REVISED_RULES) {
             application.resetUnlessInForce(before.application());
         }
+        sessions.declarations = declarations().after(entry, Objects.requireNonNull(configuration));
+        boolean hasNewShapes = inForce != null && !inForce.equals(declarations().inForce());
+        precedesVersionInForce |= hasContent && (hasNewShapes || before.application() < levels().application());
+        versionChanges++;
+        return true;
+    }
+
+    /** As of the last entry; null until one is applied or restored. */
+    public @Nullable Configuration configuration() {
+        return configuration;
+    }
+
+    public Levels levels() {
+        return configuration == null ? Levels.NONE : configuration.levels();
+    }
+
+    public Declarations declarations() {
+        return sessions.declarations;
+    }
+
+    /** Rises whenever the configuration or the declarations may have changed. */
+    public long versionChanges() {
+        return versionChanges;
+    }
+
+    /** Whether a restart would need commands or a snapshot from before the version or shapes in force. */
+    public boolean precedesVersionInForce() {
+        return precedesVersionInForce;
+    }
+
+    public void savedInVersionInForce() {
+        precedesVersionInForce = false;
+    }
+
+    private void continueAfter(SnapshotMetadata metadata, SessionTable stored) {
+        sessions = stored;
+        configuration = metadata.configuration();
+        hasContent = true;
+        precedesVersionInForce = false;
+        versionChanges++;
     }
 
     private static Checked checked(int checkedBy, int ownVersion) {
@@ -122,6 +187,7 @@ public final class ReplicatedState {
     }
 
     private Bytes apply(ApplyContext context, Bytes command) {
+        hasContent = true;
         application.names().requireToApply(context, command);
         Bytes result = Objects.requireNonNull(machine.apply(context, command), "StateMachine.apply returned null");
         checksums.addResult(machine, command, result); // not a session's answer, which may be another version's
@@ -139,15 +205,19 @@ public final class ReplicatedState {
 
     /** Captures the present state for a snapshot. */
     public Capture capture(Levels levels) {
-        return SnapshotContent.capture(sessions, machine.capture(), levels);
+        return SnapshotContent.capture(
+                sessions, shapes.scope(levels, declarations().inForce()).capture(machine), levels);
     }
 
     /** Replaces the state by that of a snapshot. A durable state machine has committed it when this returns. */
     public void restore(InputStream source, SnapshotMetadata metadata) throws IOException {
         SnapshotContent content =
                 SnapshotContent.read(source, metadata.configuration().levels());
-        machine.restore(application.names().requireToRestore(content.state()));
-        sessions = content.sessions();
+        Declaration recorded = content.sessions().declarations.inForce();
+        shapes.requireRestorable(recorded);
+        shapes.scope(metadata.configuration().levels(), recorded)
+                .restore(machine, application.names().requireToRestore(content.state()));
+        continueAfter(metadata, content.sessions());
         first.restored(metadata.lastIncluded().index());
         Optional<DurableStateMachine> durable = application.durable();
         if (durable.isPresent()) {
@@ -186,9 +256,24 @@ public final class ReplicatedState {
         if (stored == null || !stored.metadata().lastIncluded().equals(last)) {
             return false;
         }
-        sessions = stored.sessions();
+        continueAfter(stored.metadata(), stored.sessions());
         resumedLogSizes = stored.logSizes();
         return true;
+    }
+
+    /** The declarations at a {@link #beginning}. */
+    public static Declarations declarationsAt(Snapshot beginning, ApplicationState application, SnapshotStore store)
+            throws IOException {
+        StatePosition stored = StatePosition.of(application);
+        if (stored != null && stored.metadata().lastIncluded().equals(beginning.lastIncluded())) {
+            return stored.sessions().declarations;
+        }
+        try (InputStream source = store.open(beginning)) {
+            return SnapshotContent.read(
+                            source, beginning.metadata().configuration().levels())
+                    .sessions()
+                    .declarations;
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package io.raftkit.runtime.session;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.runtime.version.Declarations;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.session.SessionRequest.Silent;
 import io.raftkit.session.SessionResponse;
@@ -83,6 +84,10 @@ final class SessionTable {
 
     private final Map<Long, Session> sessions = new TreeMap<>();
     private final Histories histories = new Histories();
+
+    /** Kept here because they are stored wherever the sessions are. */
+    Declarations declarations = Declarations.NONE;
+
     private long bytes;
 
     int size() {
@@ -281,6 +286,9 @@ final class SessionTable {
                     session.history.writeTo(target);
                 }
             }
+            if (levels.features() >= Levels.SHAPES) {
+                declarations.writeTo(target);
+            }
         } catch (IOException e) {
             throw new IllegalStateException("writing to memory failed", e);
         }
@@ -310,6 +318,9 @@ final class SessionTable {
             }
             table.bytes += session.bytes;
             table.sessions.put(session.id, session);
+        }
+        if (levels.features() >= Levels.SHAPES) {
+            table.declarations = Declarations.readFrom(source);
         }
         return table;
     }

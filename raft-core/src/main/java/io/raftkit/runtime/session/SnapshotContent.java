@@ -2,6 +2,7 @@ package io.raftkit.runtime.session;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.runtime.version.Declarations;
 import io.raftkit.spi.FileLinks;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.BufferedInputStream;
@@ -19,9 +20,11 @@ import java.util.HexFormat;
  *   0   state
  *   1   sessions  state
  *   2   mark  sessions  state      or, if no session is open:  state
+ *   3   the same, with the declarations of versions after the sessions; the state alone if there are neither
  * </pre>
  *
- * <p>So an application without sessions can read its own snapshots, although its cluster raises the level by itself.
+ * <p>So an application on bytes and without sessions can read its own snapshots, although its cluster raises the level
+ * by itself.
  *
  * @param state the rest of the snapshot
  */
@@ -52,7 +55,7 @@ record SnapshotContent(SessionTable sessions, InputStream state) {
             return state;
         }
         boolean isMarked = levels.features() >= Levels.REVISED_RULES;
-        boolean isOmitted = isMarked && sessions.size() == 0;
+        boolean isOmitted = isMarked && sessions.size() == 0 && sessions.declarations.equals(Declarations.NONE);
         Bytes table = sessions.encode(levels);
         return new Capture() {
             @Override

@@ -24,6 +24,11 @@ final class PolicySchedule implements SnapshotSchedule {
         return policy.isDue(since) && (!isFirst || policy.isDue(since.dividedBy(1 + delay(place.get()))));
     }
 
+    @Override
+    public boolean isEverDue() {
+        return policy.isDue(new SnapshotPolicy.Since(Integer.MAX_VALUE, Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, 0));
+    }
+
     /** The part of an interval by which the first snapshot is delayed: in [0, 1), different for each member. */
     private static double delay(Place place) {
         return place.rank() * GOLDEN_RATIO % 1;

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  */
 public interface SnapshotSchedule {
     /** Snapshots are taken only for a backup, a follower, or another request. */
-    SnapshotSchedule ON_REQUEST = (backlog, place) -> false;
+    SnapshotSchedule ON_REQUEST = of(since -> false);
 
     /** Follows a policy. */
     static SnapshotSchedule of(SnapshotPolicy policy) {
@@ -26,6 +26,11 @@ public interface SnapshotSchedule {
 
     /** Whether to start a snapshot now. */
     boolean isDue(Backlog backlog, Supplier<Place> place);
+
+    /** False if the user wants no snapshots without a request. */
+    default boolean isEverDue() {
+        return true;
+    }
 
     /** The node starts the snapshot that is due. */
     default void followed() {}

@@ -12,6 +12,7 @@ import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,11 @@ public final class ApplicationState implements RiskSource {
     /** The named state machines, or else the only one. */
     public List<StateMachine> parts() {
         return named.isEmpty() ? List.of(machine) : named.get(0);
+    }
+
+    /** The same by their names; the only one has an empty name. */
+    public Map<String, StateMachine> partsByName() {
+        return named.isEmpty() ? Map.of("", machine) : named.get(0).byName();
     }
 
     /** The layers that can list their rows. */

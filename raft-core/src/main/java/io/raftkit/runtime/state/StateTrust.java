@@ -171,6 +171,11 @@ public final class StateTrust {
         return startIndex;
     }
 
+    /** A member's snapshot is to replace entries that are not applied; the present state is right. */
+    public void skipping() {
+        isRebuilding = true;
+    }
+
     public void rebuilding(boolean isUnderWay) {
         isRebuilding = isUnderWay;
         isDiscarded = isUnderWay && damage == null;

@@ -40,7 +40,7 @@ class SessionExpiryTest {
     private final VirtualLoop time = new VirtualLoop();
     private final StoppableLoop loop = new StoppableLoop();
     private final NodeSettings settings = SingleNode.settings();
-    private final ReplicatedState state = new ReplicatedState(ApplicationState.of(new Text()), new EventFeed());
+    private final ReplicatedState state = new ReplicatedState(ApplicationState.of(new Text()), new EventFeed(), 0);
     private final NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(SELF), settings);
     private final QuietTime quiet = new QuietTime(loops, settings);
     private final SessionExpiry expiry = new SessionExpiry(state, loops, new Lifecycle(settings), settings, quiet);

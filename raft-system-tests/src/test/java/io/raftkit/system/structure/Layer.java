@@ -24,15 +24,17 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI);
     static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
     static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI);
+    static final Layer SHAPES = layer("shapes..", MODEL, ERROR, SPI);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
-    static final Layer RUNTIME = layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SESSION, LIBRARIES);
+    static final Layer RUNTIME =
+            layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer HOST = layer("host..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, RUNTIME);
     static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer API =
             layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
-    static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API, LIBRARIES);
+    static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, SHAPES, API, LIBRARIES);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
     static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, MACHINES, SESSION, API, CODEC, NETTY);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
@@ -115,6 +117,7 @@ record Layer(String packages, List<Layer> mayUse) {
                 DAMAGE,
                 STORE,
                 MACHINES,
+                SHAPES,
                 SESSION,
                 RUNTIME,
                 HOST,

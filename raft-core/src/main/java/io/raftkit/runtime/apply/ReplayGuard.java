@@ -1,0 +1,244 @@
+package io.raftkit.runtime.apply;
+
+import dagger.Lazy;
+import io.raftkit.consensus.CommandStamp;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.EntryType;
+import io.raftkit.model.Levels;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.Proposal;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.snapshot.SnapshotSchedule;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.Durability;
+import io.raftkit.runtime.version.Declaration;
+import io.raftkit.runtime.version.Declarations;
+import io.raftkit.runtime.version.OwnShapes;
+import io.raftkit.runtime.version.Rollout;
+import io.raftkit.session.SessionRequest;
+import io.raftkit.shapes.Change;
+import io.raftkit.spi.StateMachine;
+import jakarta.inject.Inject;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node from applying commands that its version may apply differently than the cluster did (ADR 0055). It
+ * fetches another member's snapshot instead. Used on the apply loop.
+ *
+ * <pre>
+ *   the command                                          without a source, the node
+ *   has a shape that this version would misread          stops
+ *   has a lost field, and precedes the version in force  stops
+ *   has a lost type or constant                          stops when it decodes the command
+ *   has another lost field                               takes the field as unused
+ *   is of an earlier version, at a new member            applies it
+ * </pre>
+ */
+@NodeScope
+final class ReplayGuard {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplayGuard.class);
+
+    /** Why a snapshot should replace an entry; with {@code isFatal}, it must. */
+    private record Doubt(String reason, boolean isFatal) {}
+
+    private final NodeSettings settings;
+    private final OwnShapes shapes;
+    private final Declaration own;
+    private final Rollout rollout;
+    private final ReplicatedState state;
+    private final StateMachine machine;
+    private final Peers peers;
+    private final Durability durability;
+    private final SnapshotSchedule schedule;
+    private final Lifecycle lifecycle;
+    private final Lazy<StateRebuild> rebuild;
+
+    /** Whether the node has started with empty stores, and has not tried to fetch a snapshot. */
+    private boolean isNew;
+
+    private boolean hasFetched;
+
+    /** The last entry for which there was no source; 0 if none. */
+    private long waivedIndex;
+
+    /** The result of the last comparison, for the shapes in force at the next entry. */
+    private @Nullable Declaration compared;
+
+    private List<String> conflicts = List.of();
+    private boolean areShapesEqual;
+
+    @Inject
+    ReplayGuard(
+            NodeSettings settings,
+            OwnShapes shapes,
+            Rollout rollout,
+            ReplicatedState state,
+            ApplicationState application,
+            Peers peers,
+            Durability durability,
+            SnapshotSchedule schedule,
+            RecoveredLog log,
+            Lifecycle lifecycle,
+            Lazy<StateRebuild> rebuild) {
+        this.settings = settings;
+        this.shapes = shapes;
+        this.own = shapes.declaration();
+        this.rollout = rollout;
+        this.state = state;
+        this.machine = application.machine();
+        this.peers = peers;
+        this.durability = durability;
+        this.schedule = schedule;
+        this.lifecycle = lifecycle;
+        this.rebuild = rebuild;
+        this.isNew = log.lastIndex() == 0;
+    }
+
+    /** Whether entries were applied for lack of a source. A snapshot would keep a mended version from replaying them. */
+    boolean hasWaived() {
+        return waivedIndex > 0;
+    }
+
+    /**
+     * How many of the next entries may be applied now. If none, applying is paused until a snapshot has replaced them.
+     *
+     * @param levels those in force at the first entry
+     */
+    int admit(List<LogEntry> entries, Levels levels) {
+        // A new member's first entries may precede the level, of which it has not heard yet.
+        int features = isNew ? settings.levels().features() : peers.features();
+        if (!shapes.areKnown() || durability.keepsWholeLog() || features < Levels.SHAPES) {
+            return entries.size();
+        }
+        compareWith(state.declarations().inForce());
+        boolean isJoining = isNew && !rollout.hasCaughtUp();
+        for (int i = 0; i < entries.size(); i++) {
+            LogEntry entry = entries.get(i);
+            if (Declarations.dependOn(entry)) {
+                return i + 1;
+            }
+            Doubt doubt = areShapesEqual && !isJoining ? null : doubt(entry, levels, isJoining);
+            if (doubt != null && (i > 0 || fetches(entry, doubt))) {
+                return i;
+            }
+        }
+        return entries.size();
+    }
+
+    private void compareWith(@Nullable Declaration recorded) {
+        if (!Objects.equals(recorded, compared)) {
+            conflicts = recorded == null ? List.of() : shapes.conflictsInCommands(recorded);
+            areShapesEqual = recorded != null && recorded.parts().equals(own.parts());
+        }
+        compared = recorded;
+    }
+
+    private @Nullable Doubt doubt(LogEntry entry, Levels levels, boolean isJoining) {
+        Bytes logged = commandIn(entry);
+        if (logged == null || entry.index() == waivedIndex) {
+            return null;
+        }
+        if (!conflicts.isEmpty()) {
+            return new Doubt(String.join("; ", conflicts), true);
+        }
+        int checkedBy = CommandStamp.checkedBy(logged, levels);
+        boolean isChecked = checkedBy != Proposal.UNCHECKED;
+        Bytes command = CommandStamp.strip(logged, levels);
+        if (isJoining) {
+            return doubtOfNewMember(command, levels, isChecked);
+        }
+        Change loss = isChecked && checkedBy < own.version() ? newLossAt(command, compared) : null;
+        if (loss == null) {
+            return null;
+        }
+        boolean isField = loss.kind() == Change.Kind.LOST_FIELD || loss.kind() == Change.Kind.IGNORED_FIELD;
+        boolean isFatal = isField && mayHaveUsedField(command, levels);
+        // A state on disk replays little, and may be far too large to fetch for a field that should be unused.
+        boolean isWorthIt = !hasFetched && !rollout.hasCaughtUp() && !durability.isStateOnDisk() && takesSnapshots();
+        return !isField || isFatal || isWorthIt ? new Doubt("it uses " + loss.text(), isFatal) : null;
+    }
+
+    private @Nullable Doubt doubtOfNewMember(Bytes command, Levels levels, boolean isChecked) {
+        Change loss = isChecked && !areShapesEqual ? newLossAt(command, compared) : null;
+        if (loss != null) {
+            return new Doubt("it uses " + loss.text(), compared != null);
+        }
+        if (levels.application() < own.version() && takesSnapshots()) {
+            return new Doubt("version " + levels.application() + " has applied it", false);
+        }
+        return isChecked && !isValid(command) ? new Doubt("this version refuses it", false) : null;
+    }
+
+    private static @Nullable Bytes commandIn(LogEntry entry) {
+        if (entry.type() == EntryType.SESSION) {
+            return SessionRequest.of(entry) instanceof SessionRequest.Apply apply ? apply.command() : null;
+        }
+        return entry.type() == EntryType.COMMAND ? entry.payload() : null;
+    }
+
+    private boolean isValid(Bytes command) {
+        try {
+            var unused = machine.check(command);
+            return true;
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    /** What this version loses of a command, unless an earlier one has lost the same. */
+    private @Nullable Change newLossAt(Bytes command, @Nullable Declaration earlier) {
+        return shapes.lossAt(command, own)
+                .filter(loss ->
+                        earlier == null || !shapes.lossAt(command, earlier).equals(Optional.of(loss)))
+                .orElse(null);
+    }
+
+    /** Removing a field says that the version in force does not use it, and nothing about those before. */
+    private boolean mayHaveUsedField(Bytes command, Levels levels) {
+        Declaration inForce = rollout.declarations().inForce();
+        return inForce != null
+                && levels.application() < inForce.version()
+                && inForce.version() < own.version()
+                && takesSnapshots()
+                && newLossAt(command, inForce) != null;
+    }
+
+    private boolean takesSnapshots() {
+        return durability.isStateOnDisk() || schedule.isEverDue();
+    }
+
+    /** Begins to fetch a snapshot, if there is another member. */
+    private boolean fetches(LogEntry entry, Doubt doubt) {
+        hasFetched = true;
+        isNew = false;
+        if (peers.members().isEmpty()) {
+            withoutSource(entry, doubt);
+            return !lifecycle.isRunning();
+        }
+        LOG.info("{} fetches a snapshot instead of applying entry {}: {}", settings, entry.id(), doubt.reason());
+        rebuild.get().insteadOfReplay(doubt.isFatal(), () -> withoutSource(entry, doubt));
+        return true;
+    }
+
+    private void withoutSource(LogEntry entry, Doubt doubt) {
+        if (doubt.isFatal()) {
+            lifecycle.fail(new InvalidRequestException(settings + " does not apply entry " + entry.id()
+                    + ", because this version may give it another effect: " + doubt.reason() + ". No other member has"
+                    + " given it a later snapshot. Nothing is lost: start it beside a running member, or start the"
+                    + " previous version and take a snapshot"));
+        } else {
+            waivedIndex = entry.index();
+        }
+    }
+}

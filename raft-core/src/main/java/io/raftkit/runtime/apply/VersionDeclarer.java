@@ -1,0 +1,205 @@
+package io.raftkit.runtime.apply;
+
+import io.raftkit.consensus.Input;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.runtime.node.Inbox;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.request.PendingProposals;
+import io.raftkit.runtime.request.PendingReads;
+import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.snapshot.SnapshotSchedule;
+import io.raftkit.runtime.snapshot.StateCommitter;
+import io.raftkit.runtime.state.Durability;
+import io.raftkit.runtime.version.Declaration;
+import io.raftkit.runtime.version.Declarations;
+import io.raftkit.runtime.version.OwnShapes;
+import io.raftkit.runtime.version.Rollout;
+import io.raftkit.session.SessionRequest;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declares this node's application version and shapes (ADR 0055), on the apply loop. Each step waits for the one before:
+ *
+ * <pre>
+ *   catch up    apply all that a linearizable read would see
+ *   snapshot    if the shape of the state has changed: the version in force must be able to read it
+ *   declare     in the log, from feature level 3 on; with holdVersion, wait for the confirmation
+ *   release     the core reports the version to the leader
+ * </pre>
+ */
+@NodeScope
+public final class VersionDeclarer {
+    /** Election timeouts between two attempts at a snapshot. */
+    private static final int SNAPSHOT_RETRY_TIMEOUTS = 30;
+
+    private final NodeSettings settings;
+    private final OwnShapes shapes;
+    private final Declaration own;
+    private final Rollout rollout;
+    private final ReplicatedState state;
+    private final Applier applier;
+    private final ReplayGuard guard;
+    private final PendingReads reads;
+    private final PendingProposals proposals;
+    private final StateCommitter committer;
+    private final SnapshotSchedule schedule;
+    private final Durability durability;
+    private final Inbox inbox;
+    private final Lifecycle lifecycle;
+    private final EventLoop apply;
+
+    /** The end of the log at the start: {@link Rollout} knows the declarations up to there. */
+    private final long recoveredIndex;
+
+    private long seenChanges = -1;
+    private boolean isBusy;
+    private boolean isStateProven;
+
+    @Inject
+    VersionDeclarer(
+            NodeSettings settings,
+            OwnShapes shapes,
+            Rollout rollout,
+            ReplicatedState state,
+            Applier applier,
+            ReplayGuard guard,
+            PendingReads reads,
+            PendingProposals proposals,
+            StateCommitter committer,
+            SnapshotSchedule schedule,
+            Durability durability,
+            RecoveredLog log,
+            Inbox inbox,
+            Lifecycle lifecycle,
+            NodeLoops loops) {
+        this.settings = settings;
+        this.shapes = shapes;
+        this.own = shapes.declaration();
+        this.rollout = rollout;
+        this.state = state;
+        this.applier = applier;
+        this.guard = guard;
+        this.reads = reads;
+        this.proposals = proposals;
+        this.committer = committer;
+        this.schedule = schedule;
+        this.durability = durability;
+        this.recoveredIndex = log.lastIndex();
+        this.inbox = inbox;
+        this.lifecycle = lifecycle;
+        this.apply = loops.apply();
+    }
+
+    /** Called before the first entry is applied. */
+    public void start() {
+        applier.afterApplying(() -> {
+            if (state.versionChanges() != seenChanges) {
+                advance();
+            }
+        });
+    }
+
+    private void advance() {
+        Configuration configuration = state.configuration();
+        if (configuration == null) {
+            return;
+        }
+        Declarations declared = state.declarations();
+        if (rollout.hasCaughtUp() || applier.lastApplied() >= recoveredIndex) {
+            seenChanges = state.versionChanges();
+            rollout.learn(declared);
+        }
+        if (rollout.hasCaughtUp()) {
+            shapes.requireCompatibleWith(declared.inForce());
+        }
+        boolean hasLevel = configuration.levels().features() >= Levels.SHAPES;
+        boolean hasShapes = shapes.areKnown() || !declared.equals(Declarations.NONE);
+        if (isBusy || !(hasShapes || rollout.isAheadOf(configuration))) {
+            return;
+        }
+        boolean holds = settings.holdsVersion() && rollout.isAheadOf(configuration);
+        boolean isHeld = declared.holders().contains(settings.self());
+        boolean isDeclared = own.equals(declared.members().get(settings.self())) && (holds || !isHeld);
+        if (!rollout.hasCaughtUp()) {
+            step(reads::catchUp, rollout::caughtUp, settings.config().heartbeatInterval());
+        } else if (hasLevel && (hasShapes || holds) && !isDeclared) {
+            declare(declared.inForce(), configuration, holds);
+        } else {
+            if (hasLevel ? !isHeld : !holds) {
+                release(configuration);
+            }
+            if (hasLevel && shapes.areKnown() && state.precedesVersionInForce()) {
+                saveState();
+            }
+        }
+    }
+
+    private void declare(@Nullable Declaration inForce, Configuration configuration, boolean holds) {
+        if (!configuration.concerns(settings.self())) {
+            return;
+        }
+        boolean hasEarlierReader = holds || configuration.members().size() > 1;
+        if (!isStateProven && hasEarlierReader && inForce != null && shapes.hasOtherStateThan(inForce)) {
+            snapshot(() -> isStateProven = true);
+        } else {
+            SessionRequest request = Declarations.declaring(settings.self(), own, holds);
+            step(
+                    () -> proposals.submit(request).thenCompose(done -> reads.awaitApplied(done.index())),
+                    () -> {},
+                    settings.config().heartbeatInterval());
+        }
+    }
+
+    private void release(Configuration configuration) {
+        if (!rollout.isReleased()) {
+            rollout.release();
+            if (own.version() > configuration.levels().application()) {
+                inbox.offer(new Input.VersionReleased());
+            }
+        }
+    }
+
+    /** The next version may no longer have the fields or the behaviour that earlier commands need. */
+    private void saveState() {
+        if (durability.isStateOnDisk()) {
+            state.savedInVersionInForce();
+            committer.afterCommit(() -> {});
+        } else if (!guard.hasWaived() && !durability.keepsWholeLog() && schedule.isEverDue()) {
+            long changes = state.versionChanges();
+            snapshot(() -> {
+                if (changes == state.versionChanges()) {
+                    state.savedInVersionInForce();
+                }
+            });
+        }
+    }
+
+    private void snapshot(Runnable done) {
+        step(applier::takeSnapshot, done, settings.config().electionTimeout().multipliedBy(SNAPSHOT_RETRY_TIMEOUTS));
+    }
+
+    /** Runs one step at a time. The causes of failures, such as a missing leader, show in health and risks. */
+    private void step(Supplier<CompletableFuture<?>> request, Runnable done, Duration pauseAfterFailure) {
+        isBusy = true;
+        var unused = CompletableFuture.completedFuture(this)
+                .thenCompose(any -> request.get())
+                .whenComplete((result, failure) ->
+                        apply.schedule(failure == null ? 0 : pauseAfterFailure.toNanos(), lifecycle.guard(() -> {
+                            isBusy = false;
+                            if (failure == null) {
+                                done.run();
+                            }
+                            advance();
+                        })));
+    }
+}

@@ -1,0 +1,92 @@
+package io.raftkit.runtime.request;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.version.Declarations;
+import io.raftkit.spi.EventLoop;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** One request of {@code RaftNode.confirmVersion}, which succeeds when the version is in force. */
+final class VersionConfirmation {
+    private final NodeSettings settings;
+    private final StartedNode node;
+    private final int version;
+    private final CompletableFuture<Long> answer;
+    private final EventLoop apply;
+    private final long deadline;
+
+    VersionConfirmation(NodeSettings settings, StartedNode node, int version, CompletableFuture<Long> answer) {
+        this.settings = settings;
+        this.node = node;
+        this.version = version;
+        this.answer = answer;
+        this.apply = node.loops().apply();
+        this.deadline = apply.nanoTime() + settings.config().requestTimeout().toNanos();
+    }
+
+    void begin() {
+        var unused = node.reads()
+                .catchUp()
+                .thenComposeAsync(any -> confirm(), apply::execute)
+                .whenCompleteAsync(
+                        (any, failure) -> {
+                            if (failure == null) {
+                                awaitEffect();
+                            } else {
+                                answer.completeExceptionally(failure);
+                            }
+                        },
+                        apply::execute);
+    }
+
+    private CompletableFuture<?> confirm() {
+        if (isInForce()) {
+            return CompletableFuture.completedFuture(version);
+        }
+        objection().ifPresent(reason -> {
+            throw new InvalidRequestException("application version " + version + " is not confirmed: " + reason);
+        });
+        return node.proposals().submit(Declarations.confirming(version));
+    }
+
+    private Optional<String> objection() {
+        Configuration configuration = node.status().configuration();
+        Levels levels = configuration.levels();
+        if (version < levels.application()) {
+            return Optional.of("version " + levels.application() + " is in force already");
+        }
+        if (levels.features() < Levels.SHAPES) {
+            return Optional.of("that needs feature level " + Levels.SHAPES + ", and the cluster is at "
+                    + levels.features() + ". Upgrade every member and remove newestFeatures, or remove holdVersion");
+        }
+        return node.rollout().declarations().objectionTo(version, configuration);
+    }
+
+    /** Changed shapes may be held under the number of the version in force. */
+    private boolean isInForce() {
+        NodeStatus status = node.status();
+        Declarations all = node.rollout().declarations();
+        return status.configuration().levels().application() == version
+                && status.lastApplied() >= status.configurationIndex()
+                && all.members().entrySet().stream()
+                        .noneMatch(each -> all.holders().contains(each.getKey())
+                                && each.getValue().version() == version);
+    }
+
+    private void awaitEffect() {
+        if (isInForce()) {
+            answer.complete((long) version);
+        } else if (apply.nanoTime() >= deadline) {
+            answer.completeExceptionally(
+                    new OutcomeUnknownException("application version " + version + " is not in force yet: "
+                            + objection().orElse("it is confirmed, and begins once all members run")));
+        } else if (!answer.isDone()) {
+            apply.schedule(settings.config().heartbeatInterval().toNanos(), this::awaitEffect);
+        }
+    }
+}

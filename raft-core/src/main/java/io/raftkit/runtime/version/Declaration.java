@@ -1,0 +1,67 @@
+package io.raftkit.runtime.version;
+
+import io.raftkit.model.Bytes;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a member's application is able to apply.
+ *
+ * @param parts one for each state machine, the unnamed one first; none if no shape is known
+ */
+public record Declaration(int version, List<PartShapes> parts) {
+    /**
+     * The encoded shapes of one state machine; empty where a type cannot describe itself.
+     *
+     * @param name empty for a state machine that does not share its log
+     */
+    public record PartShapes(String name, Bytes commands, Bytes state) {
+        static final PartShapes UNKNOWN = new PartShapes("", Bytes.EMPTY, Bytes.EMPTY);
+    }
+
+    /** A single state machine gets a name when it becomes the first of several. */
+    PartShapes part(String name, boolean isFirst) {
+        if (isFirst
+                && !parts.isEmpty()
+                && (name.isEmpty() || parts.get(0).name().isEmpty())) {
+            return parts.get(0);
+        }
+        return parts.stream()
+                .filter(part -> part.name().equals(name))
+                .findFirst()
+                .orElse(PartShapes.UNKNOWN);
+    }
+
+    void writeTo(DataOutputStream target) throws IOException {
+        target.writeInt(version);
+        target.writeInt(parts.size());
+        for (PartShapes part : parts) {
+            target.writeUTF(part.name());
+            for (Bytes shape : List.of(part.commands(), part.state())) {
+                target.writeInt(shape.length());
+                shape.writeTo(target);
+            }
+        }
+    }
+
+    static Declaration readFrom(DataInputStream source) throws IOException {
+        int version = source.readInt();
+        List<PartShapes> parts = new ArrayList<>();
+        for (int left = source.readInt(); left > 0; left--) {
+            parts.add(new PartShapes(source.readUTF(), shape(source), shape(source)));
+        }
+        return new Declaration(version, List.copyOf(parts));
+    }
+
+    private static Bytes shape(DataInputStream source) throws IOException {
+        int length = source.readInt();
+        byte[] shape = source.readNBytes(Math.max(0, length));
+        if (shape.length != length) {
+            throw new IOException("a recorded shape is incomplete");
+        }
+        return Bytes.wrap(shape);
+    }
+}

@@ -1,0 +1,193 @@
+package io.raftkit.runtime.version;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.EntryType;
+import io.raftkit.model.Levels;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.session.SessionRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the members have declared in the log, and what is in force. Part of the replicated state, and immutable.
+ *
+ * @param inForce null until the first is recorded
+ * @param holders the members whose declaration waits for an operator
+ */
+public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaration> members, Set<NodeId> holders) {
+    public static final Declarations NONE = new Declarations(null, Map.of(), Set.of());
+
+    private static final byte DECLARE = 1;
+    private static final byte CONFIRM = 2;
+
+    /** The request by which a member replaces its declaration. */
+    public static SessionRequest declaring(NodeId member, Declaration declaration, boolean isHeld) {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        try (DataOutputStream target = new DataOutputStream(content)) {
+            target.writeByte(DECLARE);
+            target.writeUTF(member.value());
+            declaration.writeTo(target);
+            target.writeBoolean(isHeld);
+        } catch (IOException e) {
+            throw new IllegalStateException("writing to memory failed", e);
+        }
+        return new SessionRequest.Declare(Bytes.wrap(content.toByteArray()));
+    }
+
+    /** The request that ends all holds, unless there is an {@link #objectionTo} it. */
+    public static SessionRequest confirming(int version) {
+        return new SessionRequest.Declare(Bytes.wrap(ByteBuffer.allocate(1 + Integer.BYTES)
+                .put(CONFIRM)
+                .putInt(version)
+                .array()));
+    }
+
+    /** Whether an entry can change the declarations. */
+    public static boolean dependOn(LogEntry entry) {
+        return entry.type() == EntryType.CONFIGURATION
+                || (entry.type() == EntryType.SESSION && SessionRequest.declares(entry.payload()));
+    }
+
+    /** The declarations after an entry that they {@link #dependOn}, with the configuration as of that entry. */
+    public Declarations after(LogEntry entry, Configuration configuration) {
+        if (configuration.levels().features() < Levels.SHAPES) {
+            return this;
+        }
+        Map<NodeId, Declaration> declared = new TreeMap<>(members);
+        Set<NodeId> holding = new TreeSet<>(holders);
+        if (entry.type() == EntryType.SESSION && SessionRequest.of(entry) instanceof SessionRequest.Declare request) {
+            try (DataInputStream source = new DataInputStream(request.content().asInputStream())) {
+                if (source.readByte() == DECLARE) {
+                    declare(source, declared, holding);
+                } else if (objectionTo(source.readInt(), configuration).isEmpty()) {
+                    holding.clear();
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException("the declaration in entry " + entry.id() + " cannot be read", e);
+            }
+        }
+        declared.keySet().removeIf(member -> !configuration.concerns(member));
+        holding.retainAll(declared.keySet());
+        return new Declarations(new Declarations(inForce, declared, holding).agreed(configuration), declared, holding);
+    }
+
+    private static void declare(DataInputStream source, Map<NodeId, Declaration> declared, Set<NodeId> holding)
+            throws IOException {
+        NodeId member = NodeId.of(source.readUTF());
+        Declaration declaration = Declaration.readFrom(source);
+        boolean isNew = !declaration.equals(declared.put(member, declaration));
+        if (!source.readBoolean()) {
+            holding.remove(member);
+        } else if (isNew) { // a late duplicate must not undo a confirmation
+            holding.add(member);
+        }
+    }
+
+    /**
+     * The shapes of the version in force, once all members that run it agree. A majority is enough for the first, which
+     * changes nothing, and protects a cluster with an absent member.
+     */
+    private @Nullable Declaration agreed(Configuration configuration) {
+        int version = configuration.levels().application();
+        List<Declaration> candidates = members.values().stream()
+                .filter(each -> each.version() == version)
+                .distinct()
+                .toList();
+        boolean isHeld = holders.stream().map(members::get).anyMatch(candidates::contains);
+        if (candidates.size() == 1
+                && !isHeld
+                && lacking(each -> each.version() >= version, configuration).isEmpty()) {
+            return candidates.get(0);
+        }
+        return inForce != null
+                ? inForce
+                : candidates.stream()
+                        .filter(each -> hasMajority(each, configuration))
+                        .findFirst()
+                        .orElse(null);
+    }
+
+    private boolean hasMajority(Declaration declaration, Configuration configuration) {
+        Set<NodeId> voters = configuration.voters();
+        return voters.stream().map(members::get).filter(declaration::equals).count() > voters.size() / 2;
+    }
+
+    /** The members without such a declaration. */
+    public List<NodeId> lacking(Predicate<Declaration> wanted, Configuration configuration) {
+        return Stream.concat(configuration.members().stream(), configuration.outgoing().stream())
+                .map(Member::id)
+                .distinct()
+                .filter(id ->
+                        Optional.ofNullable(members.get(id)).filter(wanted).isEmpty())
+                .toList();
+    }
+
+    /** Why a version cannot be confirmed; empty if it can. */
+    public Optional<String> objectionTo(int version, Configuration configuration) {
+        List<NodeId> others = lacking(each -> each.version() == version, configuration);
+        if (!others.isEmpty()) {
+            return Optional.of("the members " + others + " have not declared it. Start each with that version, and"
+                    + " wait until it is ready");
+        }
+        return Set.copyOf(members.values()).size() == 1
+                ? Optional.empty()
+                : Optional.of("the members have different commands or states under this number. Deploy one build");
+    }
+
+    /** Writes each distinct declaration once: members mostly have the same. */
+    public void writeTo(DataOutputStream target) throws IOException {
+        List<Declaration> distinct = Stream.concat(Stream.ofNullable(inForce), members.values().stream())
+                .distinct()
+                .toList();
+        target.writeInt(distinct.size());
+        for (Declaration declaration : distinct) {
+            declaration.writeTo(target);
+        }
+        target.writeBoolean(inForce != null);
+        target.writeInt(members.size());
+        for (Map.Entry<NodeId, Declaration> member : members.entrySet()) {
+            target.writeUTF(member.getKey().value());
+            target.writeInt(distinct.indexOf(member.getValue()));
+            target.writeBoolean(holders.contains(member.getKey()));
+        }
+    }
+
+    public static Declarations readFrom(DataInputStream source) throws IOException {
+        List<Declaration> distinct = new ArrayList<>();
+        for (int left = source.readInt(); left > 0; left--) {
+            distinct.add(Declaration.readFrom(source));
+        }
+        try {
+            Declaration inForce = source.readBoolean() ? distinct.get(0) : null;
+            Map<NodeId, Declaration> members = new TreeMap<>();
+            Set<NodeId> holders = new TreeSet<>();
+            for (int left = source.readInt(); left > 0; left--) {
+                NodeId member = NodeId.of(source.readUTF());
+                members.put(member, distinct.get(source.readInt()));
+                if (source.readBoolean()) {
+                    holders.add(member);
+                }
+            }
+            return new Declarations(inForce, members, holders);
+        } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+            throw new IOException("the snapshot is damaged: its versions cannot be read", e);
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.raftkit.runtime.version;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.node.Risks;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.version.Declaration.PartShapes;
+import io.raftkit.shapes.Change;
+import io.raftkit.shapes.CommandProbe;
+import io.raftkit.shapes.Described;
+import io.raftkit.shapes.Shaped;
+import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.spi.StateMachine;
+import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The version and shapes of this node's application, and how they compare with recorded ones. From any thread. */
+@NodeScope
+public final class OwnShapes {
+    private record Layer(String name, boolean isFirst, Shaped types) {
+        PartShapes in(Declaration declaration) {
+            return declaration.part(name, isFirst);
+        }
+    }
+
+    private final StateMachine machine;
+    private final List<Layer> layers = new ArrayList<>();
+    private final Declaration declaration;
+
+    @Inject
+    OwnShapes(ApplicationState application, NodeSettings settings, Peers peers, Risks risks) {
+        this.machine = application.machine();
+        Declaration whole = describe(application, settings.levels().application());
+        int bytes =
+                Declarations.declaring(settings.self(), whole, false).encode().length();
+        boolean fits = layers.isEmpty() || bytes <= peers.maxPayloadBytes();
+        this.declaration = fits ? whole : new Declaration(whole.version(), List.of());
+        if (!fits) {
+            layers.clear();
+            risks.begin(
+                    "shapes",
+                    Risk.Kind.SETUP,
+                    settings + " cannot check upgrades: the shapes of its types have " + bytes
+                            + " bytes. Raise the limit of the transport (maxFrameBytes) on all servers");
+        }
+    }
+
+    /** For a state machine that belongs to no node. */
+    public OwnShapes(ApplicationState application, int version) {
+        this.machine = application.machine();
+        this.declaration = describe(application, version);
+    }
+
+    private Declaration describe(ApplicationState application, int version) {
+        List<PartShapes> parts = new ArrayList<>();
+        application.partsByName().forEach((name, part) -> {
+            List<Shaped> found = shapedIn(part).toList();
+            // Several in a user's wrapper have no names by which a later version could find them.
+            Optional<Shaped> only = found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+            only.ifPresent(types -> layers.add(new Layer(name, parts.isEmpty(), types)));
+            parts.add(new PartShapes(
+                    name,
+                    only.flatMap(Shaped::commandType).map(Described::shape).orElse(Bytes.EMPTY),
+                    only.flatMap(Shaped::stateType).map(Described::shape).orElse(Bytes.EMPTY)));
+        });
+        return new Declaration(version, layers.isEmpty() ? List.of() : List.copyOf(parts));
+    }
+
+    private static Stream<Shaped> shapedIn(Object layer) {
+        if (layer instanceof Shaped types) {
+            return types.commandType().or(types::stateType).stream().map(any -> types);
+        }
+        return layer instanceof StateMachine wrapper
+                ? wrapper.wrappedStateMachines().stream().flatMap(OwnShapes::shapedIn)
+                : Stream.empty();
+    }
+
+    public Declaration declaration() {
+        return declaration;
+    }
+
+    /** Whether any type describes itself. */
+    public boolean areKnown() {
+        return !layers.isEmpty();
+    }
+
+    /** Whether a declared state has another shape than in a declaration. */
+    public boolean hasOtherStateThan(Declaration other) {
+        return layers.stream()
+                .anyMatch(layer ->
+                        !layer.in(other).state().equals(layer.in(declaration).state()));
+    }
+
+    /** Why commands of a recorded shape would be read wrongly. */
+    public List<String> conflictsInCommands(Declaration recorded) {
+        return changes(recorded, Shaped::commandType, PartShapes::commands)
+                .filter(change -> change.kind() == Change.Kind.CONFLICT)
+                .map(Change::text)
+                .toList();
+    }
+
+    /** Without a higher version, a lost field may as well belong to a later build, which uses it. */
+    private List<String> conflictsInState(Declaration recorded) {
+        boolean isLater = declaration.version() > recorded.version();
+        return changes(recorded, Shaped::stateType, PartShapes::state)
+                .flatMap(change -> switch (change.kind()) {
+                    case CONFLICT -> Stream.of(change.text());
+                    case LOST_FIELD, LOST_VALUE ->
+                        isLater
+                                ? Stream.<String>empty()
+                                : Stream.of("its state lacks " + change.text() + ". If you have removed that, declare a"
+                                        + " higher applicationVersion; otherwise start the later build");
+                    case ADDITION, IGNORED_FIELD -> Stream.<String>empty();
+                })
+                .toList();
+    }
+
+    private Stream<Change> changes(
+            Declaration recorded, Function<Shaped, Optional<Described>> type, Function<PartShapes, Bytes> shape) {
+        return layers.stream().flatMap(layer -> {
+            Bytes before = shape.apply(layer.in(recorded));
+            return type.apply(layer.types()).filter(any -> !before.isEmpty()).stream()
+                    .flatMap(own -> own.changesSince(before).stream());
+        });
+    }
+
+    /** Throws an exception if this application would misread the commands or the state of the shapes in force. */
+    public void requireCompatibleWith(@Nullable Declaration inForce) {
+        if (inForce != null && isComparable(inForce)) {
+            List<String> conflicts = new ArrayList<>(conflictsInCommands(inForce));
+            conflicts.addAll(conflictsInState(inForce));
+            refuse(conflicts, "the data of version " + inForce.version(), "That version still runs");
+        }
+    }
+
+    /** Throws an exception if this application would misread a snapshot with these shapes. */
+    public void requireRestorable(@Nullable Declaration ofSnapshot) {
+        if (ofSnapshot != null && isComparable(ofSnapshot)) {
+            refuse(
+                    conflictsInState(ofSnapshot),
+                    "a snapshot of version " + ofSnapshot.version(),
+                    "If there are versions in between, start each in turn");
+        }
+    }
+
+    /** A node that is older than the version in force stops for that reason. */
+    private boolean isComparable(Declaration recorded) {
+        return recorded.version() <= declaration.version();
+    }
+
+    private static void refuse(List<String> conflicts, String what, String advice) {
+        if (!conflicts.isEmpty()) {
+            throw new InvalidRequestException("this application would misread " + what + ": "
+                    + String.join("; ", new LinkedHashSet<>(conflicts)) + ". Nothing is lost. " + advice);
+        }
+    }
+
+    /** What an application with other shapes, or with these, would lose of a command. */
+    public Optional<Change> lossAt(Bytes command, Declaration reader) {
+        return CommandProbe.arrivals(machine, command).stream()
+                .flatMap(arrival -> layers.stream()
+                        .filter(layer -> layer.types().equals(arrival.layer()))
+                        .map(layer -> layer.in(reader).commands())
+                        .filter(shape -> !shape.isEmpty())
+                        .flatMap(shape ->
+                                arrival
+                                        .layer()
+                                        .commandType()
+                                        .flatMap(type -> type.lossAt(arrival.command(), shape))
+                                        .stream()))
+                .max(Comparator.comparing(Change::kind));
+    }
+
+    /** The scope of a snapshot at whose last entry these levels and shapes are in force. */
+    public SnapshotScope scope(Levels levels, @Nullable Declaration inForce) {
+        Map<Described, Bytes> recorded = new HashMap<>();
+        for (Layer layer : layers) {
+            Bytes shape = inForce == null ? Bytes.EMPTY : layer.in(inForce).state();
+            if (!shape.isEmpty()) {
+                layer.types().stateType().ifPresent(type -> recorded.put(type, shape));
+            }
+        }
+        return new SnapshotScope(levels.application(), Math.max(levels.application(), declaration.version()), recorded);
+    }
+}

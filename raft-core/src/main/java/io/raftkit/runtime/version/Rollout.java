@@ -1,0 +1,199 @@
+package io.raftkit.runtime.version;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.shapes.Change;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far this node's version and shapes have come, and which commands must wait for them. Written on the apply loop,
+ * read from any thread.
+ */
+@NodeScope
+public final class Rollout {
+    /** Election timeouts for which a node waits for the first declaration of the earlier version beside it. */
+    private static final int TIMEOUTS_FOR_FIRST_SHAPES = 3;
+
+    /** The declarations, and those of them whose shapes are not this node's. */
+    private record View(Declarations all, List<Declaration> others) {}
+
+    private final NodeSettings settings;
+    private final OwnShapes shapes;
+    private final Declaration own;
+    private final EventLoop clock;
+
+    private volatile View view = new View(Declarations.NONE, List.of());
+    private volatile @Nullable Long caughtUpAt;
+    private volatile boolean isReleased;
+
+    @Inject
+    Rollout(NodeSettings settings, OwnShapes shapes, NodeLoops loops) {
+        this.settings = settings;
+        this.shapes = shapes;
+        this.own = shapes.declaration();
+        this.clock = loops.raft();
+    }
+
+    /** The latest declarations that this node knows; during its replay, those at the end of its log. */
+    public Declarations declarations() {
+        return view.all();
+    }
+
+    public void learn(Declarations latest) {
+        view = new View(
+                latest,
+                Stream.concat(Stream.ofNullable(latest.inForce()), latest.members().values().stream())
+                        .filter(each -> shapes.areKnown() && !each.parts().equals(own.parts()))
+                        .distinct()
+                        .toList());
+    }
+
+    /** This node has applied all that was committed at some time since its start. */
+    public void caughtUp() {
+        caughtUpAt = clock.nanoTime();
+    }
+
+    public boolean hasCaughtUp() {
+        return caughtUpAt != null;
+    }
+
+    /** Lets the core report this node's version to the leader. */
+    public void release() {
+        isReleased = true;
+    }
+
+    public boolean isReleased() {
+        return isReleased;
+    }
+
+    /** Whether this node's version or shapes are not those in force. */
+    public boolean isAheadOf(Configuration configuration) {
+        Declaration inForce = view.all().inForce();
+        return own.version() > configuration.levels().application()
+                || (inForce != null && !inForce.parts().equals(own.parts()));
+    }
+
+    /** Whether this node has a new version, and has yet to show that it can apply the log. It is not ready then. */
+    public boolean isProving(Configuration configuration) {
+        boolean waitsForOthers = (isReleased && configuration.members().size() > 1)
+                || view.all().holders().contains(settings.self());
+        return (isAheadOf(configuration) && !waitsForOthers && isWithin(1)) || lacksShapesInForce(configuration);
+    }
+
+    /** A new member has yet to receive them, and in a cluster that begins with two versions, they come a moment late. */
+    private boolean lacksShapesInForce(Configuration configuration) {
+        Declarations all = view.all();
+        if (all.inForce() != null || !shapes.areKnown()) {
+            return false;
+        }
+        if (!hasCaughtUp() && !configuration.members().isEmpty() && !configuration.isVoter(settings.self())) {
+            return true;
+        }
+        Levels levels = configuration.levels();
+        return own.version() > levels.application()
+                && levels.features() >= Levels.SHAPES
+                && all.members().values().stream().noneMatch(each -> each.version() == levels.application())
+                && isWithin(TIMEOUTS_FOR_FIRST_SHAPES);
+    }
+
+    private boolean isWithin(int timeoutsAfterCatchingUp) {
+        Long since = caughtUpAt;
+        return since == null
+                || clock.nanoTime() - since
+                        < timeoutsAfterCatchingUp
+                                * settings.config().electionTimeout().toNanos();
+    }
+
+    /**
+     * Whether it is too early to refuse a command for what is not in force. A session repeats its commands, so it also
+     * waits for members that have started at the same time.
+     */
+    public boolean isUndecided(NodeStatus status, boolean isOfSession) {
+        return status.leader() == null
+                || isProving(status.configuration())
+                || (isOfSession && isAheadOf(status.configuration()) && isWithin(1));
+    }
+
+    /** Whether commands need no {@link #requireReadable}. Cheap. */
+    public boolean isUniform() {
+        View present = view;
+        return !shapes.areKnown()
+                || (present.all().inForce() != null && present.others().isEmpty());
+    }
+
+    /** Throws an exception if another member, or the version to which one may return, cannot read a command. */
+    public void requireReadable(Bytes command, NodeStatus status, boolean isOfSession) {
+        Configuration configuration = status.configuration();
+        if (lacksShapesInForce(configuration)) {
+            throw new NotLeaderException(settings + " does not know yet which commands the other members read", null);
+        }
+        View present = view;
+        for (Declaration reader : present.others()) {
+            boolean isOutdated = reader.version() < configuration.levels().application();
+            Change loss = isOutdated ? null : shapes.lossAt(command, reader).orElse(null);
+            if (loss != null && !isHarmless(loss, command, reader, present.all())) {
+                String reason = "the command uses " + loss.text() + ", " + whyNot(reader, present.all(), configuration);
+                throw isUndecided(status, isOfSession)
+                        ? new NotLeaderException(reason, null)
+                        : new InvalidRequestException(reason);
+            }
+        }
+    }
+
+    /** A later version ignores the fields that it has removed. The one in force must not ignore what this one reads. */
+    private boolean isHarmless(Change loss, Bytes command, Declaration reader, Declarations all) {
+        return switch (loss.kind()) {
+            case ADDITION -> true;
+            case IGNORED_FIELD ->
+                !reader.equals(all.inForce()) || shapes.lossAt(command, own).isPresent();
+            case LOST_FIELD -> reader.version() > own.version();
+            case LOST_VALUE, CONFLICT -> false;
+        };
+    }
+
+    private static String whyNot(Declaration reader, Declarations all, Configuration configuration) {
+        List<NodeId> members = all.lacking(each -> !each.equals(reader), configuration);
+        if (members.isEmpty()) {
+            return all.holders().isEmpty()
+                    ? "which is not in force yet: send it once all members run the same build"
+                    : "which is not in force yet: send it once the new version is confirmed";
+        }
+        return "which the members " + members + " do not know: send it once all members know it. A new field that is"
+                + " 0 or false counts as used, unless it has @Since";
+    }
+
+    /** What this node's version waits for, unless the leader reports that. */
+    public Optional<Risk> risk(Configuration configuration) {
+        Declarations all = view.all();
+        if (!hasCaughtUp() || !isAheadOf(configuration)) {
+            return Optional.empty();
+        }
+        if (all.holders().contains(settings.self()) || (settings.holdsVersion() && !isReleased)) {
+            return Optional.of(new Risk(
+                    Risk.Kind.VERSION_HELD,
+                    settings + " holds application version " + own.version()
+                            + " (holdVersion): confirm it once you need no way back"));
+        }
+        List<NodeId> others = all.lacking(own::equals, configuration);
+        return own.version() > configuration.levels().application() || others.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Risk(
+                        Risk.Kind.VERSION_HELD,
+                        settings + " has changed commands or a changed state," + " which wait for the members " + others
+                                + ": start each with the same build, or remove it"));
+    }
+}
