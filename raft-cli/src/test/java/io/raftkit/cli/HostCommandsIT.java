@@ -8,6 +8,7 @@ import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Levels;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.RaftServer;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -289,8 +290,8 @@ class HostCommandsIT {
                 .start();
         String version = RaftKitVersion.current();
 
-        assertThat(await("features 2 of 2, application 7 of 7", "status", "--group", "a")
-                        .output())
+        String levels = "features %1$d of %1$d, application 7 of 7".formatted(Levels.NEWEST);
+        assertThat(await(levels, "status", "--group", "a").output())
                 .contains("RaftKit " + version + ", cluster "
                         + node.status().configuration().clusterId());
         assertThat(run("status").output()).contains("(RaftKit " + version + ")");

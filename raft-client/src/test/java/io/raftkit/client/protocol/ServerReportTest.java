@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ServerReportTest {
     /** Those clients read the configuration formats 2 and 3. In the report, the format follows the length. */
     @ParameterizedTest
-    @CsvSource({"0, 0000001902", "1, 0000002103", "2, 0000002103"})
+    @CsvSource({"0, 0000001902", "1, 0000002103", "2, 0000002103", "3, 0000002103"})
     void clientsFromBeforeFeatureLevel2CanReadItAtEachLevel(int features, String lengthAndFormat) {
         Configuration configuration = new Configuration(ClusterId.NONE, List.of()).with(new Levels(features, 0));
         ServerReport report = new ServerReport(

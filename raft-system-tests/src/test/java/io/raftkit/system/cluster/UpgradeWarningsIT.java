@@ -99,7 +99,7 @@ class UpgradeWarningsIT {
 
             assertThat(lines)
                     .containsOnlyOnce(id + ": newestFeatures(1) has no effect, and a downgrade is not possible:"
-                            + " the cluster already uses feature level 2");
+                            + " the cluster already uses feature level " + Levels.NEWEST);
         }
     }
 

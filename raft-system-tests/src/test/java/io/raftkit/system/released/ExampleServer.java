@@ -88,6 +88,13 @@ public final class ExampleServer implements AutoCloseable {
         });
     }
 
+    /** Waits until the server has ended by itself, and returns what it has printed. */
+    String awaitRefusal() throws IOException {
+        Eventually.holds("the end of server " + member.id(), () -> !process.isAlive());
+        assertThat(process.exitValue()).isNotZero();
+        return new String(Files.readAllBytes(output), UTF_8);
+    }
+
     /** Stops the server as {@code kill} does. */
     void stop() {
         process.destroy();
