@@ -8,8 +8,10 @@ import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Checked;
 import io.raftkit.typed.json.CommandScope;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,10 +33,13 @@ final class CommandReader<C> implements RiskSource {
     /** Bounds the search in a chain of causes, which may have a cycle. */
     private static final int MAX_CAUSES = 32;
 
+    /** Each gets one warning. */
+    private static final int MAX_IGNORED_FIELDS = 16;
+
     private final Codec<C> codec;
     private final boolean isThreadSafe;
     private long skipped;
-    private boolean hasIgnoredAField;
+    private final Set<String> ignoredFields = new HashSet<>();
     private volatile List<Risk> risks = List.of();
 
     CommandReader(Codec<C> codec) {
@@ -74,8 +79,8 @@ final class CommandReader<C> implements RiskSource {
         boolean isEarlier = context.checked() == Checked.BY_EARLIER_VERSION;
         try {
             C value = strictly(() -> isEarlier ? codec.decodeEarlier(command) : codec.decode(command));
-            if (isEarlier && !hasIgnoredAField) {
-                objection(command).ifPresent(reason -> warnOfIgnoredField(context, reason));
+            if (isEarlier && ignoredFields.size() < MAX_IGNORED_FIELDS) {
+                objection(command).filter(ignoredFields::add).ifPresent(reason -> warnOfIgnoredField(context, reason));
             }
             return value;
         } catch (IllegalArgumentException e) {
@@ -104,7 +109,7 @@ final class CommandReader<C> implements RiskSource {
 
     /** A renamed field looks like a removed one, but changes the effect of the command. */
     private void warnOfIgnoredField(ApplyContext context, String reason) {
-        hasIgnoredAField = true;
+
         LOG.warn(
                 "the command in entry {} is of an earlier version, and a part of it is ignored: {}. That is right for"
                         + " a field that apply never used. If the field was used or renamed, this node now differs"

@@ -2,6 +2,7 @@ package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.shapes.CommandProbe;
 import io.raftkit.shapes.Described;
 import io.raftkit.shapes.Shaped;
 import io.raftkit.spi.RiskSource;
@@ -55,7 +56,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public OptionalInt check(Bytes command) {
-        return OptionalInt.of(commands.check(command));
+        return OptionalInt.of(CommandProbe.intercepts(this, command) ? 0 : commands.check(command));
     }
 
     @Override

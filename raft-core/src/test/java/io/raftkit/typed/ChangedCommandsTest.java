@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.raftkit.RaftNode;
-import io.raftkit.error.InvalidRequestException;
-import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
@@ -14,14 +12,11 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.recovery.LogReplay;
 import io.raftkit.spi.StateMachine;
 import java.util.List;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Versions of an application whose records differ, in rolling upgrades and replays. */
-class ChangedCommandsTest {
-    private static final List<String> IDS = List.of("n1", "n2", "n3");
+/** Versions of an application whose records differ, at the feature levels without shapes. */
+class ChangedCommandsTest extends Deployments {
 
     sealed interface First {
         record Deposit(long amount, @Nullable String memo) implements First {}
@@ -41,16 +36,6 @@ class ChangedCommandsTest {
         record Deposit(long amount, @Nullable Long bonus) implements Careless {}
     }
 
-    private record Version<C>(Protocol<C, String, Long> protocol, ToLongFunction<C> amount) {
-        Version(Class<C> type, ToLongFunction<C> amount) {
-            this(Ledger.protocol(JsonCodec.of(type)), amount);
-        }
-
-        StateMachine machine() {
-            return protocol.stateMachine(new Ledger<>(amount));
-        }
-    }
-
     private static final Version<First> FIRST = new Version<>(First.class, each -> ((First.Deposit) each).amount());
     private static final Version<Second> SECOND = new Version<>(
             Second.class,
@@ -62,68 +47,12 @@ class ChangedCommandsTest {
         return deposit.amount() + (deposit.bonus() == null ? 0 : deposit.bonus());
     });
 
-    private final VirtualCluster cluster = new VirtualCluster();
-    private int features = Levels.REVISED_RULES;
-
-    @AfterEach
-    void close() {
-        cluster.close();
+    ChangedCommandsTest() {
+        features = Levels.REVISED_RULES;
     }
 
     private void startAll() {
-        IDS.forEach(id -> start(id, FIRST, 1));
-        awaitVersion(1);
-    }
-
-    private RaftNode start(String id, Version<?> version, int declared) {
-        return cluster.start(
-                id,
-                builder -> builder.members("n1=n1", "n2=n2", "n3=n3")
-                        .stateMachine(version.machine())
-                        .newestFeatures(features)
-                        .applicationVersion(declared));
-    }
-
-    private RaftNode restart(String id, Version<?> version, int declared) {
-        cluster.stop(id);
-        RaftNode node = start(id, version, declared);
-        cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(3));
-        return node;
-    }
-
-    private void awaitVersion(int version) {
-        Levels levels = new Levels(features, version);
-        cluster.await(() -> IDS.stream()
-                .allMatch(
-                        id -> cluster.node(id).status().configuration().levels().equals(levels)));
-    }
-
-    private <C> long propose(String id, Version<C> version, C command) {
-        try (var client = cluster.get(version.protocol().connect(cluster.node(id)))) {
-            return cluster.get(client.propose(command));
-        }
-    }
-
-    private <C> void assertRefused(String id, Version<C> version, C command, String reason) {
-        assertThatThrownBy(() -> propose(id, version, command))
-                .cause()
-                .isInstanceOf(InvalidRequestException.class)
-                .hasMessageContaining(reason);
-    }
-
-    private long balance(String id) {
-        return FIRST.protocol().result(cluster.get(cluster.node(id).query(Bytes.EMPTY)));
-    }
-
-    private void assertAllHave(long balance) {
-        assertThat(IDS).map(this::balance).containsOnly(balance);
-    }
-
-    private void assertStopped(RaftNode node, String field) {
-        cluster.await(() -> node.failure().isPresent());
-        assertThat(node.failure().orElseThrow())
-                .hasMessageFindingMatch("entry \\d+@\\d+")
-                .hasMessageContainingAll("Deposit", field);
+        startAll(FIRST, 1);
     }
 
     @Test
@@ -150,9 +79,7 @@ class ChangedCommandsTest {
         propose("n2", SECOND, new Second.Withdraw(26));
         assertAllHave(100);
 
-        IDS.forEach(cluster::stop);
-        IDS.forEach(id -> start(id, SECOND, 2));
-        cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(5));
+        restartAll(SECOND, 2);
         assertAllHave(100);
     }
 

@@ -10,6 +10,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.Proposal;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
@@ -61,6 +62,7 @@ final class ReplayGuard {
     private final Peers peers;
     private final Durability durability;
     private final SnapshotSchedule schedule;
+    private final NodeLog log;
     private final Lifecycle lifecycle;
     private final Lazy<StateRebuild> rebuild;
 
@@ -88,7 +90,8 @@ final class ReplayGuard {
             Peers peers,
             Durability durability,
             SnapshotSchedule schedule,
-            RecoveredLog log,
+            NodeLog log,
+            RecoveredLog recovered,
             Lifecycle lifecycle,
             Lazy<StateRebuild> rebuild) {
         this.settings = settings;
@@ -102,7 +105,8 @@ final class ReplayGuard {
         this.schedule = schedule;
         this.lifecycle = lifecycle;
         this.rebuild = rebuild;
-        this.isNew = log.lastIndex() == 0;
+        this.log = log;
+        this.isNew = recovered.lastIndex() == 0;
     }
 
     /** Whether entries were applied for lack of a source. A snapshot would keep a mended version from replaying them. */
@@ -174,7 +178,7 @@ final class ReplayGuard {
         if (loss != null) {
             return new Doubt("it uses " + loss.text(), compared != null);
         }
-        if (levels.application() < own.version() && takesSnapshots()) {
+        if (levels.application() < own.version() && !log.isCompacted(1) && takesSnapshots()) {
             return new Doubt("version " + levels.application() + " has applied it", false);
         }
         return isChecked && !isValid(command) ? new Doubt("this version refuses it", false) : null;

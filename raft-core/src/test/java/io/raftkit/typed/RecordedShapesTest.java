@@ -1,0 +1,225 @@
+package io.raftkit.typed;
+
+import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.core.Version;
+import io.raftkit.RaftNode;
+import io.raftkit.StateMachines;
+import io.raftkit.model.RaftConfig;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the cluster notices when the records of commands change. */
+class RecordedShapesTest extends Deployments {
+    sealed interface Plain {
+        record Deposit(long amount) implements Plain {}
+    }
+
+    sealed interface WithFee {
+        record Deposit(long amount, long fee) implements WithFee {}
+    }
+
+    sealed interface Renamed {
+        record Deposit(long cents) implements Renamed {}
+    }
+
+    sealed interface Aliased {
+        record Deposit(@JsonAlias("amount") long cents) implements Aliased {}
+    }
+
+    sealed interface WithTip {
+        record Deposit(long amount, long tip) implements WithTip {}
+    }
+
+    sealed interface WithGift {
+        record Deposit(long amount) implements WithGift {}
+
+        record GiftDeposit() implements WithGift {}
+    }
+
+    private static final Version<Plain> PLAIN = new Version<>(Plain.class, each -> ((Plain.Deposit) each).amount());
+    private static final Version<WithFee> FEE =
+            new Version<>(WithFee.class, each -> ((WithFee.Deposit) each).amount() - ((WithFee.Deposit) each).fee());
+    private static final Version<Renamed> RENAMED =
+            new Version<>(Renamed.class, each -> ((Renamed.Deposit) each).cents());
+    private static final Version<Aliased> ALIASED =
+            new Version<>(Aliased.class, each -> ((Aliased.Deposit) each).cents());
+    private static final Version<WithTip> TIP = new Version<>(WithTip.class, each -> ((WithTip.Deposit) each).amount());
+    private static final Version<WithGift> GIFT =
+            new Version<>(WithGift.class, each -> each instanceof WithGift.Deposit deposit ? deposit.amount() : 7);
+
+    private <C> void begin(Version<C> version, C command) {
+        startAll(version, 1);
+        propose("n1", version, command);
+        cluster.pass(ELECTION_TIMEOUT);
+    }
+
+    private void join(Version<?> version, int declared) {
+        RaftNode node = start("n4", version, declared);
+        cluster.await(() -> node.health().isReady() || node.failure().isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "2, false", "2, true"})
+    void renamedFieldRefusesTheStartUntilAnAnnotationMendsIt(int declared, boolean hasSnapshot) {
+        begin(PLAIN, new Plain.Deposit(100));
+        if (hasSnapshot) {
+            cluster.get(cluster.node("n3").snapshot());
+        }
+
+        assertThatThrownBy(() -> restart("n3", RENAMED, declared)).hasMessageContainingAll("amount", "cents", "@Json");
+
+        propose("n1", PLAIN, new Plain.Deposit(1));
+        start("n3", PLAIN, 1);
+        roll(ALIASED, declared);
+        propose("n1", ALIASED, new Aliased.Deposit(10));
+        assertAllHave(111);
+    }
+
+    @Test
+    void newMemberWithARenamedFieldStops() {
+        begin(PLAIN, new Plain.Deposit(100));
+
+        join(RENAMED, 2);
+
+        assertThat(cluster.node("n4").failure().orElseThrow()).hasMessageContainingAll("amount", "cents");
+        assertAllHave(100);
+    }
+
+    @Test
+    void renameIsFoundInAStateMachineThatHasBecomeTheFirstOfSeveral() {
+        begin(PLAIN, new Plain.Deposit(100));
+        settings = builder ->
+                builder.stateMachine(StateMachines.of("bank", RENAMED.machine()).and("tips", TIP.machine(), 2));
+
+        assertThatThrownBy(() -> restart("n3", RENAMED, 2))
+                .hasMessageContaining("cents")
+                .hasMessageNotContaining("tip");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void unmarkedAdditionWaitsForAllMembers(int declared) {
+        begin(PLAIN, new Plain.Deposit(100));
+        restart("n2", GIFT, declared);
+        restart("n3", GIFT, declared);
+
+        assertRefused("n3", GIFT, new WithGift.GiftDeposit(), "GiftDeposit", "[n1]");
+        propose("n3", GIFT, new WithGift.Deposit(10));
+
+        restart("n1", GIFT, declared);
+        propose("n3", GIFT, new WithGift.GiftDeposit());
+        assertAllHave(117);
+    }
+
+    @Test
+    void firstCommandOfAClusterThatBeginsWithTwoVersionsStopsNoNode() {
+        start("n1", FEE, 2);
+        start("n2", PLAIN, 1);
+        start("n3", PLAIN, 1);
+
+        assertRefused("n1", FEE, new WithFee.Deposit(5, 0), "fee");
+
+        assertAllHave(0);
+    }
+
+    @Test
+    void removedTypeIsReplacedByASnapshotAndRefusedByTheOldNodes() {
+        begin(GIFT, new WithGift.GiftDeposit());
+
+        restart("n3", PLAIN, 2);
+
+        assertRefused("n1", GIFT, new WithGift.GiftDeposit(), "GiftDeposit", "[n3]");
+        roll(PLAIN, 2);
+        awaitVersion(2);
+        restartAll(PLAIN, 2);
+        assertAllHave(7);
+    }
+
+    @Test
+    void withoutASourceARemovedTypeStopsTheNodesAndTheOldVersionRuns() {
+        begin(GIFT, new WithGift.GiftDeposit());
+
+        restartAll(PLAIN, 2);
+
+        assertStopped(cluster.node("n1"), "Gift");
+        restartAll(GIFT, 1);
+        assertAllHave(7);
+    }
+
+    @Test
+    void membersBehindARemovedFieldGetASnapshot() {
+        begin(FEE, new WithFee.Deposit(100, 10));
+
+        roll(PLAIN, 2);
+        join(PLAIN, 2);
+
+        assertAllHave(90);
+        assertThat(balance("n4")).isEqualTo(90);
+    }
+
+    @Test
+    void newMemberSkipsARemovalAndAnAdditionThatTogetherLookLikeARename() {
+        begin(FEE, new WithFee.Deposit(100, 10));
+        roll(PLAIN, 2);
+        roll(TIP, 3);
+
+        join(TIP, 3);
+
+        assertThat(balance("n4")).isEqualTo(90);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void unusedFieldIsRemovedWithoutASource(int members) {
+        ids = IDS.subList(0, members);
+        begin(TIP, new WithTip.Deposit(100, 10));
+
+        restartAll(PLAIN, 2);
+        restartAll(PLAIN, 3);
+
+        awaitVersion(3);
+        assertAllHave(100);
+    }
+
+    @Test
+    void nodeTakesTheSnapshotThatTheNextVersionNeeds() {
+        ids = List.of("n1");
+        begin(FEE, new WithFee.Deposit(100, 10));
+
+        roll(FEE, 2);
+        roll(PLAIN, 3);
+
+        assertAllHave(90);
+    }
+
+    @Test
+    void nodeWithoutThatSnapshotStopsAndThePreviousVersionMendsIt() {
+        ids = List.of("n1");
+        settings = builder -> builder.snapshotPolicy(since -> false);
+        begin(FEE, new WithFee.Deposit(100, 10));
+        roll(FEE, 2);
+        settings = builder -> builder;
+
+        assertStopped(restart("n1", PLAIN, 3), "fee");
+
+        roll(FEE, 2);
+        roll(PLAIN, 3);
+        assertAllHave(90);
+    }
+
+    @Test
+    void shapesAreRecordedAlthoughTheyAreLongerThanACommandMayBe() {
+        settings = builder -> builder.config(
+                RaftConfig.DEFAULTS.toBuilder().maxCommandBytes(64).build());
+        begin(GIFT, new WithGift.GiftDeposit());
+
+        assertThatThrownBy(() -> restart("n3", RENAMED, 2)).hasMessageContaining("cents");
+    }
+}
