@@ -14,6 +14,7 @@ import io.raftkit.bench.scenario.AppendCommand;
 import io.raftkit.bench.scenario.CatchUpCommand;
 import io.raftkit.bench.scenario.ChecksumsCommand;
 import io.raftkit.bench.scenario.CompressionCommand;
+import io.raftkit.bench.scenario.DeclaredStateCommand;
 import io.raftkit.bench.scenario.JoinCommand;
 import io.raftkit.bench.scenario.SessionsCommand;
 import io.raftkit.bench.scenario.SnapshotUnderLoadCommand;
@@ -39,6 +40,7 @@ import picocli.CommandLine.ScopeType;
             CatchUpCommand.class,
             ChecksumsCommand.class,
             CompressionCommand.class,
+            DeclaredStateCommand.class,
             JoinCommand.class,
             VisibilityCommand.class,
             SessionsCommand.class,

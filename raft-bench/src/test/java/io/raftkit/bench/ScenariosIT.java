@@ -27,6 +27,7 @@ class ScenariosIT {
             new Run("join", "4 1", "new member . [0-9.]*[1-9]"),
             new Run("sessions", "--brief", "(?s)result:.*session 1024 concurrent: +[1-9]"),
             new Run("snapshot-under-load", "--brief 4", "all nodes have the same state"),
+            new Run("declared-state", "bank 100", "heap growth: "),
             new Run("start-on-disk", "data 100 200", "until a local read \\(100 bytes\\)"),
             new Run("state", "--brief 100 1", "random keys +disk +[1-9].*heap +[1-9]"),
             new Run("transport", "--brief 1 64", "64 . raftkit . [1-9]"),

@@ -1,5 +1,6 @@
 package io.raftkit.typed;
 
+import io.raftkit.shapes.Described;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.typed.state.StateType;
@@ -12,6 +13,7 @@ import java.lang.reflect.TypeVariable;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,8 +109,20 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
         state = type.read(source, SnapshotScope.current());
     }
 
-    private record Captured<S>(
-            StateType<S> type, S state, @Nullable SnapshotScope scope) implements Capture {
+    /** The type of a machine's state, if that is declared. */
+    static Optional<Described> typeOf(TypedStateMachine<?, ?, ?> machine) {
+        if (!(machine instanceof DeclaredStateMachine<?, ?, ?, ?> declared)) {
+            return Optional.empty();
+        }
+        if (declared.type != null) {
+            return Optional.of(declared.type);
+        }
+        try (Capture capture = declared.capture()) { // a proxy, for which no constructor has run
+            return capture instanceof Captured<?> own ? Optional.of(own.type) : Optional.empty();
+        }
+    }
+
+    record Captured<S>(StateType<S> type, S state, @Nullable SnapshotScope scope) implements Capture {
         @Override
         public void writeTo(OutputStream target) throws IOException {
             type.write(state, target, scope);

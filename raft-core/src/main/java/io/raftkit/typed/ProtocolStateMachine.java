@@ -9,6 +9,7 @@ import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -28,6 +29,8 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     private final Answering<?, ?> answering;
     private final CommandReader<C> commands;
     private final TypedStateMachine<C, Q, R> machine;
+    private final @Nullable Described stateType;
+    private volatile boolean isStateHidden;
     private long lostResults;
     private boolean isDescribed;
     private @Nullable Described commandType;
@@ -37,6 +40,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
         this.protocol = protocol;
         this.commands = new CommandReader<>(protocol.commands());
         this.machine = machine;
+        this.stateType = DeclaredStateMachine.typeOf(machine).orElse(null);
     }
 
     /** Not in the constructor: the application may configure its mapper until the node starts. */
@@ -51,7 +55,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public Optional<Described> stateType() {
-        return Optional.empty();
+        return Optional.ofNullable(stateType);
     }
 
     @Override
@@ -113,7 +117,9 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public Capture capture() {
-        return machine.capture();
+        Capture capture = machine.capture();
+        isStateHidden = stateType == null && capture instanceof DeclaredStateMachine.Captured;
+        return capture;
     }
 
     @Override
@@ -128,6 +134,14 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public List<Risk> risks() {
-        return commands.risks();
+        List<Risk> risks = new ArrayList<>(commands.risks());
+        if (isStateHidden) {
+            risks.add(
+                    new Risk(
+                            Risk.Kind.SETUP,
+                            machine.getClass().getName() + " wraps a DeclaredStateMachine, so the cluster cannot record"
+                                    + " the shape of its state. Pass that to Protocol.stateMachine itself, and wrap the result"));
+        }
+        return risks;
     }
 }

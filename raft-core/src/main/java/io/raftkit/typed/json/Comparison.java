@@ -15,16 +15,22 @@ import java.util.Set;
 final class Comparison {
     private final Schema earlier;
     private final Schema later;
+    private final boolean isState;
     private final Set<List<Node>> visited = new HashSet<>();
     private final Set<Change> changes = new LinkedHashSet<>();
 
-    private Comparison(Schema earlier, Schema later) {
+    private Comparison(Schema earlier, Schema later, boolean isState) {
+        this.isState = isState;
         this.earlier = earlier;
         this.later = later;
     }
 
     static List<Change> of(Schema earlier, Schema later) {
-        Comparison comparison = new Comparison(earlier, later);
+        return of(earlier, later, false);
+    }
+
+    static List<Change> of(Schema earlier, Schema later, boolean isState) {
+        Comparison comparison = new Comparison(earlier, later, isState);
         comparison.compare(earlier.root(), later.root(), "the value");
         return List.copyOf(comparison.changes);
     }
@@ -75,8 +81,8 @@ final class Comparison {
         add(
                 Change.Kind.CONFLICT,
                 place + " has changed its type from " + label(old) + " to " + label(now)
-                        + ", which does not read all old values equal. Keep the type and add a field with another name,"
-                        + " or convert old values with @JsonDeserialize");
+                        + ", which does not read all old values equal. Keep the type and add a field with another name"
+                        + (isState ? "" : ", or convert old values with @JsonDeserialize"));
     }
 
     private static String label(Node type) {
@@ -145,7 +151,14 @@ final class Comparison {
     }
 
     private void lost(Node now, String name, List<String> gained) {
-        if (now.kind() != Kind.RECORD) {
+        if (now.kind() != Kind.RECORD && isState && !gained.isEmpty()) {
+            add(
+                    Change.Kind.CONFLICT,
+                    part(now, name) + " is gone, and " + now.name() + " has gained " + String.join(", ", gained)
+                            + ". If it was renamed, put @" + (now.kind() == Kind.ENUM ? "JsonProperty" : "JsonTypeName")
+                            + "(\"" + name
+                            + "\") on the new one. Otherwise keep it, and remove it in a later version");
+        } else if (now.kind() != Kind.RECORD) {
             add(Change.Kind.LOST_VALUE, part(now, name));
         } else if (now.has(name, Role.IGNORED)) {
             add(Change.Kind.IGNORED_FIELD, part(now, name));

@@ -25,8 +25,16 @@ interface Audience {
         return this;
     }
 
-    /** Whether their type, which may be narrower, holds a simple value. */
-    default boolean reads(Class<?> type, String text) {
+    /** A simple value as their type writes it, which may be narrower; null if that does not hold the value. */
+    default @Nullable String narrow(SimpleForm form, String text) {
+        return text;
+    }
+
+    default boolean readsNull() {
+        return true;
+    }
+
+    default boolean readsDuplicates() {
         return true;
     }
 

@@ -3,6 +3,7 @@ package io.raftkit.typed.state;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 record CollectionForm(boolean isSet, Form content) implements Form {
     @Override
     public void write(Object value, JsonOutput out, Audience audience) throws IOException {
+        if (!audience.readsDuplicates() && value instanceof List<?> list && new HashSet<>(list).size() < list.size()) {
+            throw Mismatch.notInForce("a list with duplicates");
+        }
         Audience ofContent = audience.content();
         out.open('[');
         for (Object element : Frozen.inOrder((Collection<?>) value, content)) {

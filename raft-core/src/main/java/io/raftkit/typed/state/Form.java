@@ -35,10 +35,12 @@ sealed interface Form permits TextForm, OptionalForm, CollectionForm, MapForm, R
     }
 
     default void writeNullable(@Nullable Object value, JsonOutput out, Audience audience) throws IOException {
-        if (value == null) {
+        if (value != null) {
+            write(value, out, audience);
+        } else if (audience.readsNull()) {
             out.literal("null");
         } else {
-            write(value, out, audience);
+            throw Mismatch.notInForce("null");
         }
     }
 

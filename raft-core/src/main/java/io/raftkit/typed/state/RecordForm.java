@@ -1,5 +1,6 @@
 package io.raftkit.typed.state;
 
+import io.raftkit.typed.json.StateRules;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -169,11 +170,16 @@ final class RecordForm implements Form {
             @Nullable Object[] values = new Object[labels.size()];
             boolean[] isPresent = new boolean[values.length];
             String unknown = null;
+            String lost = null;
             for (boolean more = hasFields; more; more = in.next('}')) {
                 String name = in.name();
                 int i = Label.indexOf(labels, name);
                 if (i < 0) {
-                    unknown = in.skip() && !removed.contains(name) ? name : unknown;
+                    boolean isSet = in.skip();
+                    if (!removed.contains(name)) {
+                        unknown = name;
+                        lost = isSet ? name : lost;
+                    }
                     continue;
                 }
                 try {
@@ -185,31 +191,27 @@ final class RecordForm implements Form {
             }
             for (int i = 0; i < values.length; i++) {
                 if (!isPresent[i] && unknown != null) {
-                    throw looksRenamed(unknown, labels.get(i));
+                    throw new Mismatch("since the snapshot was written, "
+                            + StateRules.rename(
+                                    type().getSimpleName(),
+                                    unknown,
+                                    labels.get(i).name()));
                 }
                 if (!isPresent[i] && !in.origin().omitsIfUnset(labels.get(i))) {
                     values[i] = get(initial, i);
                 }
             }
-            if (unknown != null && !in.origin().isEarlier()) {
-                throw new Mismatch(has(unknown) + ", which this version would lose. Start the version that wrote it. If"
-                        + " the field was removed, raise applicationVersion or " + ignore(unknown));
+            if (lost != null && !in.origin().isEarlier()) {
+                throw notRemoved(lost);
             }
             return restore(values);
         });
     }
 
-    private Mismatch looksRenamed(String unknown, Label missing) {
-        return new Mismatch(has(unknown) + " and lacks " + missing.description() + ". If it was renamed, add"
-                + " @JsonProperty(\"" + unknown + "\") to the new field. If it was removed, " + ignore(unknown));
-    }
-
-    private String has(String field) {
-        return "the snapshot has the field " + type().getSimpleName() + "." + field;
-    }
-
-    private static String ignore(String field) {
-        return "add @JsonIgnoreProperties(\"" + field + "\") to the record";
+    private Mismatch notRemoved(String field) {
+        return new Mismatch("the snapshot has the field " + type().getSimpleName() + "." + field
+                + ", which this version would lose. Start the version that wrote it. If the field was removed,"
+                + " raise applicationVersion or put @JsonIgnoreProperties(\"" + field + "\") on the record");
     }
 
     private Object restore(@Nullable Object[] values) throws Mismatch {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,12 @@ record SimpleForm(
         implements TextForm {
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
     private static final Map<Class<?>, SimpleForm> ALL = all();
+    private static final Map<String, SimpleForm> BY_NAME =
+            ALL.values().stream().collect(Collectors.toMap(form -> form.type.getSimpleName(), form -> form));
+
+    static @Nullable SimpleForm named(String simpleName) {
+        return BY_NAME.get(simpleName);
+    }
 
     static @Nullable SimpleForm of(Class<?> type) {
         return ALL.get(type);
@@ -70,8 +77,8 @@ record SimpleForm(
 
     @Override
     public String text(Object value, Audience audience) throws IOException {
-        String text = writer.apply(value);
-        if (!audience.reads(type, text)) {
+        String text = audience.narrow(this, writer.apply(value));
+        if (text == null) {
             throw Mismatch.notInForce("a value that needs the type " + type.getSimpleName());
         }
         return text;

@@ -1,25 +1,55 @@
 package io.raftkit.typed.state;
 
+import io.raftkit.model.Bytes;
+import io.raftkit.shapes.Change;
+import io.raftkit.shapes.Described;
+import io.raftkit.shapes.Schema;
 import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.typed.json.StateRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.reflect.Type;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a declared state, with its initial value. Thread-safe. */
 @SuppressWarnings("unchecked") // the form returns values of the type
-public final class StateType<S> {
+public final class StateType<S> implements Described {
     private static final int BUFFER_BYTES = 32 << 10;
 
     private final Form form;
+    private final Schema.Decoder shapes = new Schema.Decoder(Schema.JSON);
+    private final Schema schema;
+    private final Bytes shape;
     private final S initial;
 
     /** Throws {@link IllegalArgumentException} if values of the type would not come back equal. */
     public StateType(Type type, S initial) {
         this.form = Forms.of(type);
+        this.schema = StateSchema.of(form);
+        this.shape = schema.encode(Schema.JSON);
         this.initial = freeze(initial, null);
+    }
+
+    @Override
+    public Bytes shape() {
+        return shape;
+    }
+
+    @Override
+    public List<Change> changesSince(Bytes recorded) {
+        return shapes.decode(recorded)
+                .map(earlier -> StateRules.changes(earlier, schema))
+                .orElse(List.of());
+    }
+
+    /** A state is never one encoded value: {@link #write} finds its losses. */
+    @Override
+    public Optional<Change> lossAt(Bytes value, Bytes shapeOfReader) {
+        throw new UnsupportedOperationException("only commands are checked for losses");
     }
 
     public S initial() {
@@ -44,7 +74,13 @@ public final class StateType<S> {
     }
 
     private Audience audience(SnapshotScope scope) {
-        return new Audience.OfVersion(scope.versionInForce(), isEarlier(scope));
+        Bytes recorded = scope.recorded().getOrDefault(this, Bytes.EMPTY);
+        if (recorded.equals(shape)) {
+            return Audience.SELF;
+        }
+        return shapes.decode(recorded)
+                .<Audience>map(inForce -> new RecordedAudience(inForce, inForce.root()))
+                .orElseGet(() -> new Audience.OfVersion(scope.versionInForce(), isEarlier(scope)));
     }
 
     /** Reads a frozen state, to the end of the stream. */

@@ -28,7 +28,7 @@ class ModulePathIT {
             .dependingOn("raft-storage-mapdb", "raft-snapshot", "raft-transport-netty", "raft-client", "raft-metrics")
             .dependingOn("org.slf4j:slf4j-simple:2.0.20", "com.github.luben:zstd-jni:1.5.7-14")
             .dependingOn("com.fasterxml.jackson.core:jackson-databind:2.22.4")
-            .alsoRunning("ClientOfOneNode", "TypedCommand");
+            .alsoRunning("ClientOfOneNode", "TypedCommand", "DeclaredState");
 
     /** Has the log without the libraries of MapDB's collections, the automatic modules of Netty 4.1, and Jackson 3. */
     private static final Project OTHER = Project.named("modules-other")
@@ -40,7 +40,7 @@ class ModulePathIT {
     private static final String NODE = "requires io.raftkit.storage.mapdb; requires io.raftkit.snapshot;"
             + " requires io.raftkit.transport.netty;";
     private static final String REST = NODE + " requires io.raftkit.client; requires io.raftkit.metrics;"
-            + " requires com.fasterxml.jackson.databind; opens demo to com.fasterxml.jackson.databind;";
+            + " requires com.fasterxml.jackson.databind; opens demo to com.fasterxml.jackson.databind, io.raftkit.core;";
 
     @TempDir
     private Path work;

@@ -16,14 +16,16 @@ record Cell(
         WayIn wayIn,
         Wiring wiring) {
 
-    /** The product of all dimensions, always in the same order. */
+    /** The product of all dimensions, without declared states on disk, always in the same order. */
     static List<Cell> all() {
         Stream<List<Object>> rows = Stream.of(List.of());
         for (RecordComponent dimension : Cell.class.getRecordComponents()) {
             rows = rows.flatMap(row -> Stream.of(dimension.getType().getEnumConstants())
                     .map(value -> Stream.concat(row.stream(), Stream.of(value)).toList()));
         }
-        return rows.map(Cell::of).toList();
+        return rows.map(Cell::of)
+                .filter(cell -> cell.commands != Commands.DECLARED || !cell.state.isOnDisk())
+                .toList();
     }
 
     private static Cell of(List<Object> values) {

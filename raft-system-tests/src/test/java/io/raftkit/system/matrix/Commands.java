@@ -44,37 +44,13 @@ enum Commands {
                             deposit -> session.propose(encode(deposit)).thenApply(this::result), session::close));
         }
     },
-    TYPED {
+    TYPED,
+
+    /** Like {@link #TYPED}, with a declared state instead of hand-written snapshots. It is always on the heap. */
+    DECLARED {
         @Override
         StateMachine onHeap() {
-            return TypedLedgers.PROTOCOL.stateMachine(new TypedLedgers.OnHeap());
-        }
-
-        @Override
-        StateMachine onDisk(MapDbState state) {
-            return TypedLedgers.PROTOCOL.stateMachine(new TypedLedgers.OnDisk(state));
-        }
-
-        @Override
-        StateMachine onDisk(RocksDbState state) {
-            return TypedLedgers.PROTOCOL.stateMachine(new RocksLedgers.OfRecords(state));
-        }
-
-        @Override
-        Bytes encode(Ledger.Deposit deposit) {
-            return TypedLedgers.PROTOCOL.commands().encode(deposit);
-        }
-
-        @Override
-        String result(Bytes answer) {
-            return TypedLedgers.PROTOCOL.result(answer);
-        }
-
-        @Override
-        CompletableFuture<Teller> openSession(RaftAccess access) {
-            return TypedLedgers.PROTOCOL
-                    .connect(access)
-                    .thenApply(client -> new Teller(client::propose, client::close));
+            return TypedLedgers.PROTOCOL.stateMachine(new TypedLedgers.Declared());
         }
     };
 
@@ -86,15 +62,27 @@ enum Commands {
         }
     }
 
-    abstract StateMachine onHeap();
+    StateMachine onHeap() {
+        return TypedLedgers.PROTOCOL.stateMachine(new TypedLedgers.OnHeap());
+    }
 
-    abstract StateMachine onDisk(MapDbState state);
+    StateMachine onDisk(MapDbState state) {
+        return TypedLedgers.PROTOCOL.stateMachine(new TypedLedgers.OnDisk(state));
+    }
 
-    abstract StateMachine onDisk(RocksDbState state);
+    StateMachine onDisk(RocksDbState state) {
+        return TypedLedgers.PROTOCOL.stateMachine(new RocksLedgers.OfRecords(state));
+    }
 
-    abstract Bytes encode(Ledger.Deposit deposit);
+    Bytes encode(Ledger.Deposit deposit) {
+        return TypedLedgers.PROTOCOL.commands().encode(deposit);
+    }
 
-    abstract String result(Bytes answer);
+    String result(Bytes answer) {
+        return TypedLedgers.PROTOCOL.result(answer);
+    }
 
-    abstract CompletableFuture<Teller> openSession(RaftAccess access);
+    CompletableFuture<Teller> openSession(RaftAccess access) {
+        return TypedLedgers.PROTOCOL.connect(access).thenApply(client -> new Teller(client::propose, client::close));
+    }
 }

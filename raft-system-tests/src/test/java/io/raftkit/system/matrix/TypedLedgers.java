@@ -7,6 +7,7 @@ import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.storage.mapdb.MapDbState;
 import io.raftkit.storage.mapdb.MapDbTypedStateMachine;
 import io.raftkit.typed.Codec;
+import io.raftkit.typed.DeclaredStateMachine;
 import io.raftkit.typed.JsonCodec;
 import io.raftkit.typed.Protocol;
 import io.raftkit.typed.TypedStateMachine;
@@ -14,6 +15,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
+import java.util.Map;
 import org.mapdb.Serializer;
 
 /** The {@link Ledger} as state machines whose commands are records. */
@@ -49,6 +51,32 @@ final class TypedLedgers {
         @Override
         public void restore(InputStream source) throws IOException {
             ledger.restore(source);
+        }
+    }
+
+    static final class Declared extends DeclaredStateMachine<Ledger.Deposit, String, String, Map<String, Long>> {
+        Declared() {
+            super(Map.of());
+        }
+
+        @Override
+        public String apply(ApplyContext context, Ledger.Deposit deposit) {
+            Map<String, Long> entries = new HashMap<>(state());
+            String balance = new Ledger(entries).deposit(context, deposit);
+            setState(entries);
+            return balance;
+        }
+
+        @Override
+        public String query(String query) {
+            return new Ledger(state()).query(query);
+        }
+
+        @Override
+        public void sessionEnded(ApplyContext context, long session) {
+            Map<String, Long> entries = new HashMap<>(state());
+            new Ledger(entries).sessionEnded(session);
+            setState(entries);
         }
     }
 

@@ -64,7 +64,7 @@ public final class Boundaries {
                     "raft-storage-mapdb",
                     Set.of("damage.*", "libraries.Library", "store.IdleMark", "store.SharedDisk", "store.SharedStore")),
             Map.entry("raft-storage-rocksdb", Set.of("damage.*")),
-            Map.entry("raft-snapshot", Set.of("damage.*", "libraries.Library")),
+            Map.entry("raft-snapshot", Set.of("damage.*", "libraries.Library", "typed.state.MapKind")),
             Map.entry(
                     "raft-client",
                     Set.of(

@@ -39,7 +39,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, MACHINES, SESSION, API, CODEC, NETTY);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
     static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, TYPED);
-    static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES);
+    static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES, TYPED);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
     static final Layer SERVER = layer(
             "server..",
@@ -101,7 +101,7 @@ record Layer(String packages, List<Layer> mayUse) {
             TESTKIT);
     static final Layer BENCH = layer(
             "bench..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME, API, CODEC, MEMORY, NETTY, CLIENT, MAPDB, SNAPSHOT,
-            METRICS, ROCKSDB);
+            METRICS, ROCKSDB, TYPED);
 
     private static Layer layer(String packages, Layer... mayUse) {
         return new Layer(packages, List.of(mayUse));

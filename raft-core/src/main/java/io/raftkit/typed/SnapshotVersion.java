@@ -1,4 +1,4 @@
-package io.raftkit.spi;
+package io.raftkit.typed;
 
 import io.raftkit.shapes.SnapshotScope;
 import java.util.OptionalInt;
