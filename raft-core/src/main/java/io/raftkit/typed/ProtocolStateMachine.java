@@ -136,11 +136,11 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     public List<Risk> risks() {
         List<Risk> risks = new ArrayList<>(commands.risks());
         if (isStateHidden) {
-            risks.add(
-                    new Risk(
-                            Risk.Kind.SETUP,
-                            machine.getClass().getName() + " wraps a DeclaredStateMachine, so the cluster cannot record"
-                                    + " the shape of its state. Pass that to Protocol.stateMachine itself, and wrap the result"));
+            risks.add(new Risk(
+                    Risk.Kind.SETUP,
+                    machine.getClass().getName() + " wraps a DeclaredStateMachine, so the cluster cannot record"
+                            + " the shape of its state. Pass that to Protocol.stateMachine itself,"
+                            + " and wrap the result"));
         }
         return risks;
     }

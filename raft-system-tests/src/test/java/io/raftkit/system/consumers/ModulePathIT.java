@@ -40,7 +40,8 @@ class ModulePathIT {
     private static final String NODE = "requires io.raftkit.storage.mapdb; requires io.raftkit.snapshot;"
             + " requires io.raftkit.transport.netty;";
     private static final String REST = NODE + " requires io.raftkit.client; requires io.raftkit.metrics;"
-            + " requires com.fasterxml.jackson.databind; opens demo to com.fasterxml.jackson.databind, io.raftkit.core;";
+            + " requires com.fasterxml.jackson.databind;"
+            + " opens demo to com.fasterxml.jackson.databind, io.raftkit.core;";
 
     @TempDir
     private Path work;
