@@ -136,6 +136,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return frozen == root ? this : new PersistentMap<>(frozen);
     }
 
+    @SuppressWarnings("ReferenceEquality") // a frozen copy is equal to its original
     private static <K, V> @Nullable Node<K, V> frozen(
             @Nullable Node<K, V> node, UnaryOperator<K> keys, UnaryOperator<V> values) {
         if (node == null || node.isTreeFrozen) {

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** What the readers of a snapshot know of the type at one place in the state. */
 interface Audience {
     /** Readers with this node's own types. */
-    Audience SELF = new OfVersion(Integer.MAX_VALUE, false);
+    Audience SELF = Label::name;
 
     /** The name by which they know a field, a subtype or a constant; null if they do not know it. */
     @Nullable

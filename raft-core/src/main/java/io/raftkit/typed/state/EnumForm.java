@@ -6,6 +6,7 @@ import java.util.List;
 /** An enum, by the names of its constants. Both lists are in the order of their ordinals. */
 record EnumForm(Class<?> type, List<?> constants, List<Label> labels) implements TextForm {
     @Override
+    @SuppressWarnings("EnumOrdinal") // is not stored
     public String text(Object value, Audience audience) throws IOException {
         return audience.require(labels.get(((Enum<?>) value).ordinal()));
     }

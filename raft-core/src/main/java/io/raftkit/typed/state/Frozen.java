@@ -62,6 +62,7 @@ sealed interface Frozen {
         }
 
         @Override
+        @SuppressWarnings("NullAway") // the JDK has no annotations
         public @Nullable Object[] toArray() {
             return elements.clone();
         }

@@ -41,6 +41,7 @@ record OptionalForm(Object empty, Form content) implements Form {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // a frozen copy is equal to its original
     public Object freeze(Object value, Nesting nesting) {
         Object inner = unwrap(value);
         Object frozen = content.freezeNullable(inner, nesting);

@@ -75,6 +75,7 @@ final class RecordForm implements Form {
         return isAlwaysFrozen() ? record : nesting.descend(() -> freezeFields(record, previous, nesting));
     }
 
+    @SuppressWarnings("ReferenceEquality") // a frozen copy is equal to its original
     private Object freezeFields(Object record, @Nullable Object previous, Nesting nesting) {
         @Nullable Object[] values = values(record);
         boolean isChanged = false;

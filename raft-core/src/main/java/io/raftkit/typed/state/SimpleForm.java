@@ -51,8 +51,8 @@ record SimpleForm(
                 number(BigInteger.class, BigInteger::new),
                 number(BigDecimal.class, BigDecimal::new),
                 new SimpleForm(
-                        boolean.class, false, Object::toString, Map.of("true", true, "false", false)::get, "false"),
-                string(char.class, text -> text.length() == 1 ? text.charAt(0) : null, "\0"),
+                        boolean.class, false, Object::toString, text -> exactly(Boolean.valueOf(text), text), "false"),
+                string(char.class, text -> exactly(text.isEmpty() ? ' ' : text.charAt(0), text), "\0"),
                 string(String.class, text -> text, "a"),
                 string(UUID.class, UUID::fromString, "0-0-0-0-0"),
                 string(URI.class, URI::create, "a"),
@@ -65,6 +65,13 @@ record SimpleForm(
             all.put(each.type(), new SimpleForm(each.type(), true, each::write, each.parser(), each.example()));
         }
         return Map.copyOf(all);
+    }
+
+    private static Object exactly(Object parsed, String text) {
+        if (!parsed.toString().equals(text)) {
+            throw new IllegalArgumentException();
+        }
+        return parsed;
     }
 
     private static SimpleForm number(Class<?> type, Function<String, ?> parser) {
@@ -86,16 +93,11 @@ record SimpleForm(
 
     @Override
     public Object parse(String text) throws IOException {
-        Object value;
         try {
-            value = parser.apply(text);
+            return parser.apply(text);
         } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
-            value = null; // its message would quote the value
+            throw Mismatch.expected(type.getSimpleName()); // without the cause, which quotes the value
         }
-        if (value == null) {
-            throw Mismatch.expected(type.getSimpleName());
-        }
-        return value;
     }
 
     @Override

@@ -8,8 +8,11 @@ import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
+import io.raftkit.recovery.Restore;
 import io.raftkit.snapshot.PersistentMap;
+import io.raftkit.spi.SnapshotStream;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -179,6 +182,31 @@ class DeclaredStateUpgradeTest {
 
         assertThatThrownBy(() -> restartFromSnapshot("n1", PROTOCOL.stateMachine(new Holder<>(new Renamed(0))), 2))
                 .hasStackTraceContaining("@JsonProperty(\"count\")");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Levels.REVISED_RULES, Levels.SHAPES})
+    void backupLosesARemovedFieldButNeverARenamedOne(int level) throws IOException {
+        record Old(long count, String memo) {}
+        record Renamed(long total, String memo) {}
+        features = level;
+        startAll(() -> PROTOCOL.stateMachine(new Holder<>(new Old(5, "unused"))));
+
+        assertThat(stateOfBackup("b1", new First(0))).isEqualTo("First[count=5]");
+        assertThatThrownBy(() -> stateOfBackup("b2", new Renamed(0, "")))
+                .hasStackTraceContaining("@JsonProperty(\"count\")");
+    }
+
+    private String stateOfBackup(String id, Record initial) throws IOException {
+        try (SnapshotStream backup =
+                cluster.get(cluster.node("n1").administration().backup())) {
+            cluster.restore(Restore.as(GroupId.DEFAULT, VirtualCluster.endpoint(id)), backup);
+        }
+        return state(cluster.start(
+                id,
+                node -> node.members(id + "=" + id)
+                        .stateMachine(PROTOCOL.stateMachine(new Holder<>(initial)))
+                        .applicationVersion(2)));
     }
 
     @Test
