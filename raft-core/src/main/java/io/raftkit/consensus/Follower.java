@@ -408,18 +408,19 @@ final class Follower extends Role {
     @Override
     public Role onPropose(Input.Propose propose) {
         List<Proposal> proposals = withoutUnknownSessions(propose.proposals());
-        List<Proposal> own = leader != null && server.config.forwardProposals()
-                ? proposals.stream().filter(this::isOwn).toList()
-                : List.of();
+        List<Proposal> own = proposals.stream().filter(this::isForwarded).toList();
         if (leader != null && !own.isEmpty()) {
             server.outbox.send(leader, new Message.ForwardProposals(own));
         }
-        reject(
-                proposals.stream()
-                        .filter(proposal -> own.isEmpty() || !isOwn(proposal))
-                        .toList(),
-                Effect.Refusal.NOT_LEADER);
+        reject(proposals.stream().filter(proposal -> !isForwarded(proposal)).toList(), Effect.Refusal.NOT_LEADER);
         return this;
+    }
+
+    /** A client can turn to the leader itself. This server has no other way to declare its version. */
+    private boolean isForwarded(Proposal proposal) {
+        return leader != null
+                && isOwn(proposal)
+                && (server.config.forwardProposals() || OwnLevels.isDeclaration(proposal));
     }
 
     private boolean isOwn(Proposal proposal) {

@@ -164,7 +164,7 @@ public final class NodeRuntime implements AutoCloseable {
             NodeComponent wired =
                     DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, trust, core);
             wired.shapeCheck().run(start, wired.status().configuration());
-            wired.versionDeclarer().start();
+            wired.versionDeclarer().start(wired.status().configuration());
             early.lifecycle().onFailure(cause -> failed(wired, cause));
             early.diskPolicy()
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));

@@ -37,6 +37,7 @@ final class ShapeCheck {
     /** Compares with the shapes in force at the end of the log, whose last configuration is {@code latest}. */
     void run(StartingPoint start, Configuration latest) {
         if (!shapes.areKnown() || !start.hasState() || latest.levels().features() < Levels.SHAPES) {
+            rollout.start(Declarations.NONE, latest);
             return;
         }
         Snapshot snapshot = start.snapshot();
@@ -46,7 +47,7 @@ final class ShapeCheck {
                 : follow(first, snapshot.metadata().configuration(), snapshot.lastIncluded());
         shapes.requireCompatibleWith(last.inForce());
         shapes.requireRestorable(first.inForce());
-        rollout.learn(last);
+        rollout.start(last, latest);
     }
 
     private Declarations in(Snapshot snapshot) {
@@ -70,11 +71,12 @@ final class ShapeCheck {
                 throw new StorageException(settings + ": entry " + (index + 1) + " is not in the log store");
             }
             for (LogEntry entry : batch) {
+                Configuration before = configuration;
                 if (entry.type() == EntryType.CONFIGURATION) {
                     configuration = Configuration.decode(entry.payload());
                 }
                 if (Declarations.dependOn(entry)) {
-                    declarations = declarations.after(entry, configuration);
+                    declarations = declarations.after(entry, before, configuration);
                 }
             }
             index += batch.size();

@@ -121,4 +121,42 @@ class LevelsTest {
         leader.after(100).ticks();
         assertThat(inUse(leader)).isEqualTo(Levels.NONE);
     }
+
+    @Test
+    void aLeaderThatWithholdsItsVersionRaisesOnlyTheFeatures() {
+        Levels newest = new Levels(Levels.NEWEST, 3);
+        TestCore leader =
+                TestCore.of(3).understands(newest).start().withholdsVersion().leads();
+        leader.receives(N2, understands(N2, newest, false));
+        leader.receives(N3, understands(N3, newest, false));
+        leader.after(100).ticks();
+        assertThat(inUse(leader)).isEqualTo(new Levels(Levels.NEWEST, 0));
+
+        leader.steps(new Input.VersionReleased());
+        assertThat(inUse(leader).application())
+                .as("the last configuration is not committed")
+                .isZero();
+
+        leader.commitsWith(N2);
+        leader.receives(N2, understands(N2, newest, false));
+        leader.after(100).ticks();
+        assertThat(inUse(leader)).isEqualTo(newest);
+    }
+
+    @Test
+    void aFollowerReplicatesButReportsNoVersionUntilItIsReleased() {
+        Levels newest = new Levels(Levels.NEWEST, 3);
+        TestCore follower = TestCore.of(3).understands(newest).start().withholdsVersion();
+        assertThat(reportedBy(follower)).isEqualTo(new Levels(Levels.NEWEST, 0));
+
+        follower.steps(new Input.VersionReleased());
+
+        assertThat(reportedBy(follower)).isEqualTo(newest);
+    }
+
+    private static Levels reportedBy(TestCore follower) {
+        Message response =
+                Given.messages(follower.receives(N2, heartbeat(1, "1@1", 1))).get(0);
+        return ((Message.AppendEntriesResponse) response).levels();
+    }
 }

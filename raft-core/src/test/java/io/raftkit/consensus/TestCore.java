@@ -208,6 +208,11 @@ final class TestCore {
         }
     }
 
+    TestCore withholdsVersion() {
+        core.withholdVersion();
+        return this;
+    }
+
     /** The effects of recovery. */
     List<Effect> recovery() {
         return recovery;

@@ -51,10 +51,14 @@ abstract class Deployments {
             } else {
                 builder.join(VirtualCluster.endpoint(id), VirtualCluster.endpoint("n1"));
             }
-            return settings.apply(builder.stateMachine(version.machine())
+            return settings.apply(builder.stateMachine(machine(id, version))
                     .newestFeatures(features)
                     .applicationVersion(declared));
         });
+    }
+
+    <C> StateMachine machine(String id, Version<C> version) {
+        return version.machine();
     }
 
     RaftNode restart(String id, Version<?> version, int declared) {

@@ -9,9 +9,9 @@ import java.io.InputStream;
 import java.util.function.ToLongFunction;
 
 /** Adds up the amounts of its commands. */
-final class Ledger<C> implements TypedStateMachine<C, String, Long> {
+class Ledger<C> implements TypedStateMachine<C, String, Long> {
     private final ToLongFunction<C> amount;
-    private long balance;
+    long balance;
 
     Ledger(ToLongFunction<C> amount) {
         this.amount = amount;

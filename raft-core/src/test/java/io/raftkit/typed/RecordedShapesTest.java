@@ -1,12 +1,8 @@
 package io.raftkit.typed;
 
-import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.core.Version;
-import io.raftkit.RaftNode;
 import io.raftkit.StateMachines;
 import io.raftkit.model.RaftConfig;
 import java.util.List;
@@ -16,55 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the cluster notices when the records of commands change. */
-class RecordedShapesTest extends Deployments {
-    sealed interface Plain {
-        record Deposit(long amount) implements Plain {}
-    }
-
-    sealed interface WithFee {
-        record Deposit(long amount, long fee) implements WithFee {}
-    }
-
-    sealed interface Renamed {
-        record Deposit(long cents) implements Renamed {}
-    }
-
-    sealed interface Aliased {
-        record Deposit(@JsonAlias("amount") long cents) implements Aliased {}
-    }
-
-    sealed interface WithTip {
-        record Deposit(long amount, long tip) implements WithTip {}
-    }
-
-    sealed interface WithGift {
-        record Deposit(long amount) implements WithGift {}
-
-        record GiftDeposit() implements WithGift {}
-    }
-
-    private static final Version<Plain> PLAIN = new Version<>(Plain.class, each -> ((Plain.Deposit) each).amount());
-    private static final Version<WithFee> FEE =
-            new Version<>(WithFee.class, each -> ((WithFee.Deposit) each).amount() - ((WithFee.Deposit) each).fee());
-    private static final Version<Renamed> RENAMED =
-            new Version<>(Renamed.class, each -> ((Renamed.Deposit) each).cents());
-    private static final Version<Aliased> ALIASED =
-            new Version<>(Aliased.class, each -> ((Aliased.Deposit) each).cents());
-    private static final Version<WithTip> TIP = new Version<>(WithTip.class, each -> ((WithTip.Deposit) each).amount());
-    private static final Version<WithGift> GIFT =
-            new Version<>(WithGift.class, each -> each instanceof WithGift.Deposit deposit ? deposit.amount() : 7);
-
-    private <C> void begin(Version<C> version, C command) {
-        startAll(version, 1);
-        propose("n1", version, command);
-        cluster.pass(ELECTION_TIMEOUT);
-    }
-
-    private void join(Version<?> version, int declared) {
-        RaftNode node = start("n4", version, declared);
-        cluster.await(() -> node.health().isReady() || node.failure().isPresent());
-    }
-
+class RecordedShapesTest extends DepositVersions {
     @ParameterizedTest
     @CsvSource({"1, false", "1, true", "2, false", "2, true"})
     void renamedFieldRefusesTheStartUntilAnAnnotationMendsIt(int declared, boolean hasSnapshot) {

@@ -4,11 +4,11 @@ import dagger.Lazy;
 import io.raftkit.consensus.CommandStamp;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.Proposal;
-import io.raftkit.model.RecoveredLog;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeScope;
@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  *   the command                                          without a source, the node
  *   has a shape that this version would misread          stops
  *   has a lost field, and precedes the version in force  stops
+ *   has a lost field, at a new member                    stops
  *   has a lost type or constant                          stops when it decodes the command
  *   has another lost field                               takes the field as unused
  *   is of an earlier version, at a new member            applies it
@@ -66,10 +67,10 @@ final class ReplayGuard {
     private final Lifecycle lifecycle;
     private final Lazy<StateRebuild> rebuild;
 
-    /** Whether the node has started with empty stores, and has not tried to fetch a snapshot. */
-    private boolean isNew;
-
     private boolean hasFetched;
+
+    /** Whether the last fetch has succeeded, or is under way. */
+    private boolean hasSource;
 
     /** The last entry for which there was no source; 0 if none. */
     private long waivedIndex;
@@ -91,7 +92,6 @@ final class ReplayGuard {
             Durability durability,
             SnapshotSchedule schedule,
             NodeLog log,
-            RecoveredLog recovered,
             Lifecycle lifecycle,
             Lazy<StateRebuild> rebuild) {
         this.settings = settings;
@@ -106,7 +106,6 @@ final class ReplayGuard {
         this.lifecycle = lifecycle;
         this.rebuild = rebuild;
         this.log = log;
-        this.isNew = recovered.lastIndex() == 0;
     }
 
     /** Whether entries were applied for lack of a source. A snapshot would keep a mended version from replaying them. */
@@ -120,13 +119,20 @@ final class ReplayGuard {
      * @param levels those in force at the first entry
      */
     int admit(List<LogEntry> entries, Levels levels) {
+        if (!shapes.areKnown()) {
+            return entries.size();
+        }
+        Configuration applied = state.configuration();
+        if (rollout.isJoining() && applied != null) {
+            rollout.replays(applied);
+        }
+        boolean isJoining = rollout.isJoining() && !hasSource;
         // A new member's first entries may precede the level, of which it has not heard yet.
-        int features = isNew ? settings.levels().features() : peers.features();
-        if (!shapes.areKnown() || durability.keepsWholeLog() || features < Levels.SHAPES) {
+        int features = isJoining ? settings.levels().features() : peers.features();
+        if (features < Levels.SHAPES) {
             return entries.size();
         }
         compareWith(state.declarations().inForce());
-        boolean isJoining = isNew && !rollout.hasCaughtUp();
         for (int i = 0; i < entries.size(); i++) {
             LogEntry entry = entries.get(i);
             if (Declarations.dependOn(entry)) {
@@ -153,12 +159,15 @@ final class ReplayGuard {
         if (logged == null || entry.index() == waivedIndex) {
             return null;
         }
-        if (!conflicts.isEmpty()) {
-            return new Doubt(String.join("; ", conflicts), true);
-        }
         int checkedBy = CommandStamp.checkedBy(logged, levels);
         boolean isChecked = checkedBy != Proposal.UNCHECKED;
         Bytes command = CommandStamp.strip(logged, levels);
+        if (!conflicts.isEmpty() && (isJoining || !isReadAsByVersionInForce(command, levels))) {
+            return new Doubt(String.join("; ", conflicts), true);
+        }
+        if (durability.keepsWholeLog()) {
+            return null;
+        }
         if (isJoining) {
             return doubtOfNewMember(command, levels, isChecked);
         }
@@ -175,8 +184,12 @@ final class ReplayGuard {
 
     private @Nullable Doubt doubtOfNewMember(Bytes command, Levels levels, boolean isChecked) {
         Change loss = isChecked && !areShapesEqual ? newLossAt(command, compared) : null;
+        boolean isFatal = loss != null && compared != null && takesSnapshots();
+        if (hasFetched && !isFatal) {
+            return null;
+        }
         if (loss != null) {
-            return new Doubt("it uses " + loss.text(), compared != null);
+            return new Doubt("it uses " + loss.text(), isFatal);
         }
         if (levels.application() < own.version() && !log.isCompacted(1) && takesSnapshots()) {
             return new Doubt("version " + levels.application() + " has applied it", false);
@@ -208,6 +221,12 @@ final class ReplayGuard {
                 .orElse(null);
     }
 
+    /** One version may remove a field, and a later one add another. That is no rename, although the two ends look so. */
+    private boolean isReadAsByVersionInForce(Bytes command, Levels levels) {
+        Declaration inForce = rollout.declarations().inForce();
+        return inForce != null && levels.application() < inForce.version() && newLossAt(command, inForce) == null;
+    }
+
     /** Removing a field says that the version in force does not use it, and nothing about those before. */
     private boolean mayHaveUsedField(Bytes command, Levels levels) {
         Declaration inForce = rollout.declarations().inForce();
@@ -225,8 +244,8 @@ final class ReplayGuard {
     /** Begins to fetch a snapshot, if there is another member. */
     private boolean fetches(LogEntry entry, Doubt doubt) {
         hasFetched = true;
-        isNew = false;
-        if (peers.members().isEmpty()) {
+        hasSource = true;
+        if (peers.members().isEmpty() || durability.keepsWholeLog()) {
             withoutSource(entry, doubt);
             return !lifecycle.isRunning();
         }
@@ -236,11 +255,14 @@ final class ReplayGuard {
     }
 
     private void withoutSource(LogEntry entry, Doubt doubt) {
+        hasSource = false;
         if (doubt.isFatal()) {
+            String advice = durability.keepsWholeLog()
+                    ? "It keeps its whole log, so each version must read all commands. Nothing is lost"
+                    : "No other member has given it a later snapshot. Nothing is lost: start it beside a running"
+                            + " member, or start the previous version and take a snapshot";
             lifecycle.fail(new InvalidRequestException(settings + " does not apply entry " + entry.id()
-                    + ", because this version may give it another effect: " + doubt.reason() + ". No other member has"
-                    + " given it a later snapshot. Nothing is lost: start it beside a running member, or start the"
-                    + " previous version and take a snapshot"));
+                    + ", because this version may give it another effect: " + doubt.reason() + ". " + advice));
         } else {
             waivedIndex = entry.index();
         }

@@ -9,6 +9,7 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.request.EarlyCommands;
 import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.ReplicatedState;
@@ -51,6 +52,7 @@ public final class VersionDeclarer {
     private final ReplayGuard guard;
     private final PendingReads reads;
     private final PendingProposals proposals;
+    private final EarlyCommands earlyCommands;
     private final StateCommitter committer;
     private final SnapshotSchedule schedule;
     private final Durability durability;
@@ -65,6 +67,9 @@ public final class VersionDeclarer {
     private boolean isBusy;
     private boolean isStateProven;
 
+    /** Whether the last declaration may be in the log, although this node has not applied it. */
+    private boolean isOutcomeUnknown;
+
     @Inject
     VersionDeclarer(
             NodeSettings settings,
@@ -75,6 +80,7 @@ public final class VersionDeclarer {
             ReplayGuard guard,
             PendingReads reads,
             PendingProposals proposals,
+            EarlyCommands earlyCommands,
             StateCommitter committer,
             SnapshotSchedule schedule,
             Durability durability,
@@ -91,6 +97,7 @@ public final class VersionDeclarer {
         this.guard = guard;
         this.reads = reads;
         this.proposals = proposals;
+        this.earlyCommands = earlyCommands;
         this.committer = committer;
         this.schedule = schedule;
         this.durability = durability;
@@ -100,13 +107,24 @@ public final class VersionDeclarer {
         this.apply = loops.apply();
     }
 
-    /** Called before the first entry is applied. */
-    public void start() {
+    /** Called before the first entry is applied, with the last configuration of the log. */
+    public void start(Configuration latest) {
+        if (raisesVersionAlone(latest)) {
+            earlyCommands.delay();
+        }
         applier.afterApplying(() -> {
             if (state.versionChanges() != seenChanges) {
                 advance();
             }
         });
+    }
+
+    private boolean raisesVersionAlone(Configuration configuration) {
+        return configuration.endpoints().size() == 1
+                && configuration.isVoter(settings.self())
+                && !settings.holdsVersion()
+                && settings.levels().features() >= Levels.SESSIONS
+                && rollout.isAheadOf(configuration);
     }
 
     private void advance() {
@@ -121,6 +139,9 @@ public final class VersionDeclarer {
         }
         if (rollout.hasCaughtUp()) {
             shapes.requireCompatibleWith(declared.inForce());
+            if (!raisesVersionAlone(configuration)) {
+                earlyCommands.release();
+            }
         }
         boolean hasLevel = configuration.levels().features() >= Levels.SHAPES;
         boolean hasShapes = shapes.areKnown() || !declared.equals(Declarations.NONE);
@@ -129,7 +150,10 @@ public final class VersionDeclarer {
         }
         boolean holds = settings.holdsVersion() && rollout.isAheadOf(configuration);
         boolean isHeld = declared.holders().contains(settings.self());
-        boolean isDeclared = own.equals(declared.members().get(settings.self())) && (holds || !isHeld);
+        // A backup brings the declarations of its former cluster along. Any further one clears them.
+        boolean isDeclared = own.equals(declared.members().get(settings.self()))
+                && (holds || !isHeld)
+                && declared.members().keySet().stream().allMatch(configuration::concerns);
         if (!rollout.hasCaughtUp()) {
             step(reads::catchUp, rollout::caughtUp, settings.config().heartbeatInterval());
         } else if (hasLevel && (hasShapes || holds) && !isDeclared) {
@@ -151,11 +175,17 @@ public final class VersionDeclarer {
         boolean hasEarlierReader = holds || configuration.members().size() > 1;
         if (!isStateProven && hasEarlierReader && inForce != null && shapes.hasOtherStateThan(inForce)) {
             snapshot(() -> isStateProven = true);
+        } else if (isOutcomeUnknown) {
+            step(
+                    reads::catchUp,
+                    () -> isOutcomeUnknown = false,
+                    settings.config().heartbeatInterval());
         } else {
+            isOutcomeUnknown = true;
             SessionRequest request = Declarations.declaring(settings.self(), own, holds);
             step(
                     () -> proposals.submit(request).thenCompose(done -> reads.awaitApplied(done.index())),
-                    () -> {},
+                    () -> isOutcomeUnknown = false,
                     settings.config().heartbeatInterval());
         }
     }

@@ -1,11 +1,15 @@
 package io.raftkit.runtime.checksum;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.version.Declaration;
+import io.raftkit.runtime.version.OwnShapes;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.StateRows;
 import jakarta.inject.Inject;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +23,14 @@ public final class FirstState {
 
     private final ApplicationState application;
 
+    private final OwnShapes shapes;
     private volatile Bytes digest = Bytes.EMPTY;
     private volatile long startIndex;
 
     @Inject
-    public FirstState(ApplicationState application) {
+    public FirstState(ApplicationState application, OwnShapes shapes) {
         this.application = application;
+        this.shapes = shapes;
     }
 
     /** Continues with the digest that a state on disk has stored. */
@@ -43,10 +49,17 @@ public final class FirstState {
         List<StateRows> listing = application.listingRows();
         if (listing.isEmpty() && mayCapture && !application.isOnDisk()) {
             // Also written there: a state machine may not expect a restore or a snapshot while a capture is open.
-            apply.execute(() -> resume(encoded(() -> StateDigest.ofCaptures(application.parts(), snapshotIndex > 0))));
+            apply.execute(() -> resume(encoded(() -> ofCaptures(snapshotIndex > 0))));
         } else if (!listing.isEmpty() && snapshotIndex == 0) {
             resume(encoded(() -> StateDigest.ofRows(listing)));
         }
+    }
+
+    /** Written for this node's own version: only members of one version are compared. */
+    private StateDigest ofCaptures(boolean isLater) throws IOException {
+        Declaration own = shapes.declaration();
+        return shapes.scope(new Levels(Levels.NEWEST, own.version()), own)
+                .run(() -> StateDigest.ofCaptures(application.parts(), shapes.hashOfStates(), isLater));
     }
 
     /** A comparison must never stop a node. */

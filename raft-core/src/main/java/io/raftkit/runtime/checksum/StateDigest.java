@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A summary of a state that does not depend on the order of its rows, or of the bytes in a value or capture: hash tables
  * write equal content in different orders. The arithmetic is part of the protocol.
  *
- * @param parts the number of state machines
+ * @param parts the number of state machines, plus a hash of their declared states' shapes; equal if comparable
  * @param size the number of rows, or of captured bytes
  */
 record StateDigest(Kind kind, int parts, long size, long sum) {
@@ -50,7 +50,7 @@ record StateDigest(Kind kind, int parts, long size, long sum) {
                 : null;
     }
 
-    static StateDigest ofCaptures(List<StateMachine> machines, boolean isLater) throws IOException {
+    static StateDigest ofCaptures(List<StateMachine> machines, int shapes, boolean isLater) throws IOException {
         ByteSum bytes = new ByteSum();
         for (StateMachine machine : machines) {
             bytes.start = bytes.size;
@@ -59,7 +59,7 @@ record StateDigest(Kind kind, int parts, long size, long sum) {
             }
         }
         Kind kind = bytes.isOpaque ? Kind.OPAQUE_CAPTURE : Kind.CAPTURE;
-        return new StateDigest(isLater ? Kind.LATER_CAPTURE : kind, machines.size(), bytes.size, bytes.sum);
+        return new StateDigest(isLater ? Kind.LATER_CAPTURE : kind, machines.size() + shapes, bytes.size, bytes.sum);
     }
 
     private static final class ByteSum extends OutputStream {

@@ -57,23 +57,21 @@ public final class ClientRequests {
     /** See {@code RaftNode.propose}. */
     public CompletableFuture<Bytes> propose(Bytes command) {
         check.checkLength(command);
-        return submit(
-                Request.COMMAND, started -> started.proposals().propose(command, check.ofCommand(command, started)));
+        return submitCommand(
+                command, started -> started.proposals().propose(command, check.ofCommand(command, started)));
     }
 
     /** See {@code RaftNode.apply}. */
     public CompletableFuture<Applied> apply(Bytes command) {
         check.checkLength(command);
-        return submit(
-                Request.COMMAND,
-                started -> started.proposals().apply(command, false, check.ofCommand(command, started)));
+        return submitCommand(
+                command, started -> started.proposals().apply(command, false, check.ofCommand(command, started)));
     }
 
     /** Proposes an encoded request of a session. */
     CompletableFuture<Applied> applyOfSession(Bytes request) {
-        return submit(
-                Request.COMMAND,
-                started -> started.proposals().apply(request, true, check.ofRequest(request, started)));
+        return submitCommand(
+                request, started -> started.proposals().apply(request, true, check.ofRequest(request, started)));
     }
 
     /**
@@ -185,6 +183,11 @@ public final class ClientRequests {
         });
     }
 
+    private <T> CompletableFuture<T> submitCommand(Bytes command, Function<StartedNode, CompletableFuture<T>> request) {
+        return submit(
+                Request.COMMAND, started -> started.earlyCommands().submit(command, () -> request.apply(started)));
+    }
+
     private static void discard(SnapshotStream cancelled) {
         try {
             cancelled.close();
@@ -249,6 +252,7 @@ public final class ClientRequests {
     /** Fails all requests without an answer, because the node has stopped. May be called several times. */
     public void failPending(StartedNode started) {
         List.copyOf(onStop).forEach(Runnable::run);
+        started.earlyCommands().release();
         started.proposals().close();
         started.reads().close();
         started.changes().close();

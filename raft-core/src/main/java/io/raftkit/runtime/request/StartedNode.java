@@ -31,6 +31,8 @@ public interface StartedNode {
 
     Rollout rollout();
 
+    EarlyCommands earlyCommands();
+
     StateSpace space();
 
     NodeLoops loops();

@@ -30,8 +30,16 @@ final class VersionConfirmation {
     }
 
     void begin() {
-        var unused = node.reads()
-                .catchUp()
+        NodeStatus status = node.status();
+        if (status.leader() != null
+                && node.rollout().isProving(status.configuration())
+                && apply.nanoTime() < deadline
+                && !answer.isDone()) {
+            apply.schedule(settings.config().heartbeatInterval().toNanos(), this::begin); // it is about to declare
+            return;
+        }
+        var unused = CompletableFuture.completedFuture(node.reads())
+                .thenCompose(PendingReads::catchUp)
                 .thenComposeAsync(any -> confirm(), apply::execute)
                 .whenCompleteAsync(
                         (any, failure) -> {
@@ -73,6 +81,8 @@ final class VersionConfirmation {
         Declarations all = node.rollout().declarations();
         return status.configuration().levels().application() == version
                 && status.lastApplied() >= status.configurationIndex()
+                && (settings.levels().application() != version
+                        || !node.rollout().isAheadOf(status.configuration()))
                 && all.members().entrySet().stream()
                         .noneMatch(each -> all.holders().contains(each.getKey())
                                 && each.getValue().version() == version);

@@ -56,13 +56,11 @@ public final class ReplicatedState {
 
     /** A state that belongs to no node, and is not compared with that of other members. */
     public ReplicatedState(ApplicationState application, EventFeed events, int ownVersion) {
-        this(
-                application,
-                events,
-                new RunChecksums(false),
-                new FirstState(application),
-                new OwnShapes(application, ownVersion),
-                null);
+        this(application, events, new OwnShapes(application, ownVersion));
+    }
+
+    private ReplicatedState(ApplicationState application, EventFeed events, OwnShapes shapes) {
+        this(application, events, new RunChecksums(false), new FirstState(application, shapes), shapes, null);
     }
 
     @Inject
@@ -103,6 +101,7 @@ public final class ReplicatedState {
         if (!Declarations.dependOn(entry)) {
             return false;
         }
+        Configuration previous = configuration;
         Levels before = levels();
         Declaration inForce = declarations().inForce();
         if (entry.type() == EntryType.CONFIGURATION) {
@@ -113,7 +112,7 @@ public final class ReplicatedState {
         if (before.features() < Levels.REVISED_RULES && levels().features() >= Levels.REVISED_RULES) {
             application.resetUnlessInForce(before.application());
         }
-        sessions.declarations = declarations().after(entry, Objects.requireNonNull(configuration));
+        sessions.declarations = declarations().after(entry, previous, Objects.requireNonNull(configuration));
         boolean hasNewShapes = inForce != null && !inForce.equals(declarations().inForce());
         precedesVersionInForce |= hasContent && (hasNewShapes || before.application() < levels().application());
         versionChanges++;

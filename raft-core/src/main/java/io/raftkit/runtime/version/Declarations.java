@@ -65,8 +65,8 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
                 || (entry.type() == EntryType.SESSION && SessionRequest.declares(entry.payload()));
     }
 
-    /** The declarations after an entry that they {@link #dependOn}, with the configuration as of that entry. */
-    public Declarations after(LogEntry entry, Configuration configuration) {
+    /** The declarations after an entry that they {@link #dependOn}, with the configurations before and after it. */
+    public Declarations after(LogEntry entry, @Nullable Configuration before, Configuration configuration) {
         if (configuration.levels().features() < Levels.SHAPES) {
             return this;
         }
@@ -83,9 +83,18 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
                 throw new UncheckedIOException("the declaration in entry " + entry.id() + " cannot be read", e);
             }
         }
-        declared.keySet().removeIf(member -> !configuration.concerns(member));
+        declared.keySet()
+                .removeIf(member -> !configuration.concerns(member) || isReplaced(member, before, configuration));
         holding.retainAll(declared.keySet());
         return new Declarations(new Declarations(inForce, declared, holding).agreed(configuration), declared, holding);
+    }
+
+    /** A member that is re-added with an empty disk has yet to show that it can reach the present state. */
+    private static boolean isReplaced(NodeId id, @Nullable Configuration before, Configuration now) {
+        return before != null
+                && now.member(id)
+                        .filter(member -> !before.isOf(id, member.incarnation()))
+                        .isPresent();
     }
 
     private static void declare(DataInputStream source, Map<NodeId, Declaration> declared, Set<NodeId> holding)

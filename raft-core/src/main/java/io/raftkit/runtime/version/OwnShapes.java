@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** The version and shapes of this node's application, and how they compare with recorded ones. From any thread. */
@@ -103,6 +104,13 @@ public final class OwnShapes {
         return layers.stream()
                 .anyMatch(layer ->
                         !layer.in(other).state().equals(layer.in(declaration).state()));
+    }
+
+    /** A hash of the shapes of the declared states; 0 if there are none. */
+    public int hashOfStates() {
+        CRC32C hash = new CRC32C();
+        declaration.parts().forEach(part -> hash.update(part.state().asByteBuffer()));
+        return (int) hash.getValue();
     }
 
     /** Why commands of a recorded shape would be read wrongly. */

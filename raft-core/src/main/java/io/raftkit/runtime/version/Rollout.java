@@ -4,13 +4,16 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.shapes.Change;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
@@ -35,17 +38,42 @@ public final class Rollout {
     private final OwnShapes shapes;
     private final Declaration own;
     private final EventLoop clock;
+    private final Incarnation incarnation;
+    private final StateTrust trust;
 
     private volatile View view = new View(Declarations.NONE, List.of());
     private volatile @Nullable Long caughtUpAt;
     private volatile boolean isReleased;
+    private volatile boolean isNewMember;
+    private volatile boolean hasJoinedLater;
 
     @Inject
-    Rollout(NodeSettings settings, OwnShapes shapes, NodeLoops loops) {
+    Rollout(NodeSettings settings, OwnShapes shapes, NodeLoops loops, RecoveredLog log, StateTrust trust) {
         this.settings = settings;
         this.shapes = shapes;
         this.own = shapes.declaration();
         this.clock = loops.raft();
+        this.incarnation = log.incarnation();
+        this.trust = trust;
+    }
+
+    /** Begins with the declarations and the configuration at the end of the log. */
+    public void start(Declarations last, Configuration latest) {
+        learn(last);
+        isNewMember = !latest.isOf(settings.self(), incarnation)
+                || (last.inForce() != null && !last.members().containsKey(settings.self()));
+    }
+
+    /** Whether this node has never caught up, also before a restart. A first member of a cluster begins so too. */
+    public boolean isJoining() {
+        return isNewMember && !hasCaughtUp();
+    }
+
+    /** Notes a configuration in the log of a node that {@link #isJoining}. */
+    public void replays(Configuration configuration) {
+        if (!configuration.isOf(settings.self(), incarnation)) {
+            hasJoinedLater = true;
+        }
     }
 
     /** The latest declarations that this node knows; during its replay, those at the end of its log. */
@@ -97,15 +125,22 @@ public final class Rollout {
     /** A new member has yet to receive them, and in a cluster that begins with two versions, they come a moment late. */
     private boolean lacksShapesInForce(Configuration configuration) {
         Declarations all = view.all();
-        if (all.inForce() != null || !shapes.areKnown()) {
+        if (own.equals(all.inForce()) || !shapes.areKnown()) {
             return false;
         }
-        if (!hasCaughtUp() && !configuration.members().isEmpty() && !configuration.isVoter(settings.self())) {
+        if (isJoining() && !configuration.members().isEmpty() && !configuration.isVoter(settings.self(), incarnation)) {
             return true;
         }
         Levels levels = configuration.levels();
-        return own.version() > levels.application()
-                && levels.features() >= Levels.SHAPES
+        if (levels.features() < Levels.SHAPES) {
+            return false;
+        }
+        if (!hasCaughtUp() && (hasJoinedLater || (all.inForce() == null && trust.isUnusable()))) {
+            return true;
+        }
+        return isNewMember
+                && all.inForce() == null
+                && own.version() > levels.application()
                 && all.members().values().stream().noneMatch(each -> each.version() == levels.application())
                 && isWithin(TIMEOUTS_FOR_FIRST_SHAPES);
     }
@@ -141,15 +176,15 @@ public final class Rollout {
         if (lacksShapesInForce(configuration)) {
             throw new NotLeaderException(settings + " does not know yet which commands the other members read", null);
         }
+        // Before the view is read: the shapes may come into force while the command is compared with the former ones.
+        boolean isUndecided = isUndecided(status, isOfSession);
         View present = view;
         for (Declaration reader : present.others()) {
             boolean isOutdated = reader.version() < configuration.levels().application();
             Change loss = isOutdated ? null : shapes.lossAt(command, reader).orElse(null);
             if (loss != null && !isHarmless(loss, command, reader, present.all())) {
                 String reason = "the command uses " + loss.text() + ", " + whyNot(reader, present.all(), configuration);
-                throw isUndecided(status, isOfSession)
-                        ? new NotLeaderException(reason, null)
-                        : new InvalidRequestException(reason);
+                throw isUndecided ? new NotLeaderException(reason, null) : new InvalidRequestException(reason);
             }
         }
     }
