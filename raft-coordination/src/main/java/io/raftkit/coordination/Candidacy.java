@@ -88,6 +88,7 @@ public final class Candidacy implements AutoCloseable {
                 return;
             }
             leading = leadership;
+            leadership.belongsToTask();
             leadership.onLoss(thread::interrupt);
         }
         LOG.info("leads {} with token {}", name, leadership.token());

@@ -10,13 +10,11 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -34,9 +32,6 @@ final class Connection {
     private static final Duration MOMENT = Duration.ofMillis(1);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
-    /** How long the callbacks of a lost permit may delay its release. */
-    private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(1);
-
     private static final Duration CALLBACK_CHECK = Duration.ofMillis(10);
 
     /** The reason for a loss names the clocks if they differ by more than this. */
@@ -50,14 +45,14 @@ final class Connection {
     /** A request for a permit, until it is released. */
     private final class Claim {
         final long request = requests.incrementAndGet();
-        final CompletableFuture<Held> answer;
-        private final String name;
+        final Acquisition answer;
         private final Consumer<Throwable> refused;
         private @Nullable Held held;
+        private boolean isWithdrawn;
+        volatile boolean isSent;
         volatile boolean isRevoked;
 
-        Claim(String name, CompletableFuture<Held> answer, Consumer<Throwable> refused) {
-            this.name = name;
+        Claim(Acquisition answer, Consumer<Throwable> refused) {
             this.answer = answer;
             this.refused = refused;
         }
@@ -78,19 +73,28 @@ final class Connection {
             return held;
         }
 
-        /** Returns the permit; null if the grant is already known. */
+        /** Ignores a later grant, if the request was sent and still waits. Returns whether that is so. */
+        synchronized boolean withdraw() {
+            boolean waits =
+                    isSent && held == null && !isWithdrawn && answer.wanted().waits();
+            isWithdrawn |= waits;
+            return waits;
+        }
+
+        /** Returns the permit; null if the grant is already known, or comes too late. */
         synchronized @Nullable Held grant(long token) {
-            if (held != null) {
+            if (held != null || isWithdrawn) {
                 return null;
             }
-            held = new Held(Connection.this, name, request, token);
+            held = new Held(Connection.this, answer.wanted().name(), request, token);
             return held;
         }
     }
 
     private final SessionLink link;
     private final Session session;
-    private final EventSubscription grants;
+    private final Duration sessionTimeout;
+    private final GrantWatch grants;
     private final AtomicLong requests = new AtomicLong();
     private final Map<Long, Claim> claims = new ConcurrentHashMap<>();
 
@@ -105,19 +109,27 @@ final class Connection {
     /** Whether the session has ended, as far as this process knows. It becomes true before a request fails for that. */
     private volatile boolean isEnded;
 
-    private Connection(RaftAccess access, Session session) {
+    private Connection(RaftAccess access, Session session, Duration sessionTimeout) {
         this.link = access.sessions();
         this.session = session;
         this.watchedAt = link.clocks();
-        this.grants =
-                new EventSubscription(access, Messages.queryGrants(session.id()), this::takeState, this::takeEvent);
+        this.sessionTimeout = sessionTimeout;
+        this.grants = new GrantWatch(access, session, sessionTimeout, this);
     }
 
-    static Connection begin(RaftAccess access, Session session) {
-        Connection connection = new Connection(access, session);
-        connection.grants.follow(session.id());
+    static Connection begin(RaftAccess access, Session session, Duration sessionTimeout) {
+        Connection connection = new Connection(access, session, sessionTimeout);
+        connection.grants.begin();
         var unused = session.ended().thenRun(connection::ended);
         return connection;
+    }
+
+    Duration sessionTimeout() {
+        return sessionTimeout;
+    }
+
+    boolean hasClaims() {
+        return !claims.isEmpty();
     }
 
     boolean isEnded() {
@@ -213,9 +225,14 @@ final class Connection {
      *
      * @param refused receives the reason if this session gets no permit
      */
-    void acquire(PermitRequest wanted, CompletableFuture<Held> answer, Consumer<Throwable> refused) {
-        Claim claim = new Claim(wanted.name(), answer, refused);
+    void acquire(Acquisition answer, Consumer<Throwable> refused) {
+        grants.whenHearing(answer, () -> send(new Claim(answer, refused)));
+    }
+
+    private void send(Claim claim) {
+        PermitRequest wanted = claim.answer.wanted();
         claims.put(claim.request, claim);
+        grants.keepReading();
         Bytes command = Messages.acquire(claim.request, wanted);
         var unused = propose(command, wanted.waits())
                 .thenApply(Connection::token)
@@ -223,18 +240,58 @@ final class Connection {
                     if (failure != null) {
                         claim.refuse(Failures.cause(failure));
                     } else if (token == PermitTable.TOO_MANY) {
-                        claim.refuse(new OverloadedException("this session holds or waits for too many permits"));
+                        claim.refuse(tooManyClaims());
                     } else if (token != PermitTable.NONE) {
                         granted(claim, token);
-                    } else if (!wanted.waits()) {
-                        claim.refuse(new TimeoutException("others hold it"));
+                    } else if (wanted.waits()) {
+                        claim.answer.queued(() -> leaveQueue(claim));
+                    } else {
+                        claim.refuse(heldByOthers());
                     }
                 });
-        var unusedHook = answer.whenComplete((held, failure) -> {
+        claim.isSent = true;
+        var unusedHook = claim.answer.whenComplete((held, failure) -> {
             if (held == null || held != claim.held()) {
                 var unusedRelease = release(claim.request);
             }
         });
+    }
+
+    static OverloadedException tooManyClaims() {
+        return new OverloadedException("this session holds or waits for too many permits");
+    }
+
+    private static TimeoutException heldByOthers() {
+        return new TimeoutException("others hold it");
+    }
+
+    /**
+     * Lets the cluster decide between the grant and the timeout. Otherwise, callers whose timeout is near the round
+     * trip pass a lock among requests that they have given up. Below feature level 3, the request is released instead.
+     */
+    private void leaveQueue(Claim claim) {
+        var unused = insist(Messages.leaveQueue(claim.request))
+                .thenApply(Connection::token)
+                .whenComplete((token, failure) -> {
+                    if (failure != null) {
+                        claim.answer.completeExceptionally(heldByOthers());
+                    } else if (token == PermitTable.NONE) {
+                        claim.refuse(heldByOthers());
+                    } else {
+                        granted(claim, token);
+                    }
+                });
+    }
+
+    /** Reports all permits as lost, and takes the waiting requests out of the cluster's queues, to send them again. */
+    void giveUpClaims(String reason) {
+        for (Claim claim : new TreeMap<>(claims).values()) {
+            if (claim.withdraw() && claims.remove(claim.request) != null) {
+                var unused = free(claim.request);
+                acquire(claim.answer, claim.refused);
+            }
+        }
+        held().forEach(held -> held.giveUp(reason));
     }
 
     private static long token(Bytes answer) {
@@ -255,7 +312,7 @@ final class Connection {
             return;
         }
         if (claim.isRevoked) {
-            held.lose(REVOKED);
+            held.giveUp(REVOKED);
         }
         watch(session.remaining()); // first, because the next line may run code of the application
         if (!claim.answer.complete(held)) {
@@ -276,47 +333,23 @@ final class Connection {
         });
     }
 
-    private void granted(long request, long token) {
+    void granted(long request, long token) {
         Claim claim = claims.get(request);
         if (claim != null && !claim.answer.isDone()) {
             granted(claim, token);
         }
     }
 
-    /** Reports the permit as lost, and confirms that by its release. This may precede the news of the grant. */
-    private void revoked(long request, long token) {
+    /** Reports the permit as lost. Its release confirms that. This may precede the news of the grant. */
+    void revoked(long request, long token) {
         Claim claim = claims.get(request);
         if (claim != null) {
             claim.isRevoked = true;
             granted(request, token);
             Held held = claim.held();
             if (held != null) {
-                held.lose(REVOKED);
+                held.giveUp(REVOKED);
             }
-        }
-    }
-
-    private void takeEvent(Bytes event) {
-        if (event.at(0) == Messages.GRANTED && event.longAt(1) == session.id()) {
-            granted(event.longAt(1 + Long.BYTES), event.longAt(1 + 2 * Long.BYTES));
-        } else if (event.at(0) == Messages.REVOKED && event.longAt(1) == session.id()) {
-            revoked(event.longAt(1 + Long.BYTES), event.longAt(1 + 2 * Long.BYTES));
-        }
-    }
-
-    private void takeState(Bytes state) {
-        try (DataInputStream source = Messages.read(state)) {
-            while (source.available() > 0) {
-                long request = source.readLong();
-                long token = source.readLong();
-                if (token < 0) {
-                    revoked(request, -token);
-                } else {
-                    granted(request, token);
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -327,15 +360,33 @@ final class Connection {
                 : free(request);
     }
 
-    /** Like {@link #release}, as soon as the holder is no longer busy with the news of the loss. */
-    CompletableFuture<Void> releaseAfter(BooleanSupplier isBusy, long request) {
-        return releaseAfter(isBusy, request, CALLBACK_TIMEOUT.dividedBy(CALLBACK_CHECK));
+    /** Releases a lost permit after this time, in case its holder does not. */
+    void releaseAtLatest(Duration timeout, long request, Runnable ifOverdue) {
+        if (isEnded) {
+            var unused = release(request);
+            return;
+        }
+        link.schedule(timeout, () -> {
+            if (claims.containsKey(request) && !isEnded) {
+                ifOverdue.run();
+                var unused = release(request);
+            }
+        });
     }
 
-    private CompletableFuture<Void> releaseAfter(BooleanSupplier isBusy, long request, long checks) {
-        return checks == 0 || isEnded || !isBusy.getAsBoolean()
-                ? release(request)
-                : after(CALLBACK_CHECK).thenCompose(now -> releaseAfter(isBusy, request, checks - 1));
+    /** Like {@link #release}, as soon as the holder is no longer busy with the news of the loss. */
+    CompletableFuture<Void> releaseAfter(BooleanSupplier isBusy, long request, Duration timeout) {
+        CompletableFuture<Void> idle = new CompletableFuture<>();
+        awaitIdle(isBusy, timeout.dividedBy(CALLBACK_CHECK), idle);
+        return idle.thenCompose(now -> release(request));
+    }
+
+    private void awaitIdle(BooleanSupplier isBusy, long checks, CompletableFuture<Void> idle) {
+        if (checks == 0 || isEnded || !isBusy.getAsBoolean()) {
+            idle.complete(null);
+        } else {
+            link.schedule(CALLBACK_CHECK, () -> awaitIdle(isBusy, checks - 1, idle));
+        }
     }
 
     private CompletableFuture<Void> after(Duration delay) {
@@ -393,6 +444,7 @@ final class Connection {
      * process are free, including those released earlier, and none of its requests is queued.
      */
     CompletableFuture<Void> releaseAll() {
+        grants.deferred().forEach(waiting -> waiting.completeExceptionally(Coordination.closed()));
         claims.values().forEach(waiting -> waiting.answer.completeExceptionally(Coordination.closed()));
         List<CompletableFuture<Void>> freed = new ArrayList<>();
         held().forEach(held -> freed.add(held.takeAway()));

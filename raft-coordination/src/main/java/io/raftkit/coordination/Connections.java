@@ -166,7 +166,7 @@ final class Connections {
     }
 
     private void opened(Session session) {
-        Connection begun = Connection.begin(access, session);
+        Connection begun = Connection.begin(access, session, sessionTimeout);
         synchronized (this) {
             if (!isClosed) {
                 present = begun;

@@ -146,6 +146,7 @@ public final class Coordination implements AutoCloseable {
         Coordination started = new Coordination(running.node(), sessionTimeout, running);
         started.expiry.watchAllMaps();
         started.connect(); // beside members of feature level 1, the first session needs them all
+        started.leaseWatch.start(); // keeps what it measures through a restart of the servers
         return started;
     }
 
@@ -164,7 +165,7 @@ public final class Coordination implements AutoCloseable {
 
     /** The state machine for each node, alone or beside those of the application: see {@link StateMachines}. */
     public static StateMachine stateMachine() {
-        return new CoordinationState();
+        return new CoordinationState(System::nanoTime);
     }
 
     /**
@@ -365,24 +366,25 @@ public final class Coordination implements AutoCloseable {
         return answer;
     }
 
-    CompletableFuture<Held> acquire(PermitRequest wanted) {
-        CompletableFuture<Held> answer = newAnswer();
-        acquire(wanted, answer);
+    Acquisition acquire(PermitRequest wanted) {
+        Acquisition answer = new Acquisition(this::isOwnThread, wanted);
+        submit(answer);
         return answer;
     }
 
-    private void acquire(PermitRequest wanted, CompletableFuture<Held> answer) {
+    private void submit(Acquisition answer) {
+        PermitRequest wanted = answer.wanted();
         Consumer<Throwable> refused = failure -> {
             if (failure instanceof SessionExpiredException || (wanted.waits() && Connections.isTemporary(failure))) {
-                acquire(wanted, answer);
+                submit(answer);
             } else {
                 answer.completeExceptionally(failure);
             }
         };
         if (!answer.isDone()) {
             int bytes = wanted.name().length() + wanted.label().length();
-            connections.submit(new Connections.Request(
-                    answer, bytes, wanted.waits(), open -> open.acquire(wanted, answer, refused)));
+            connections.submit(
+                    new Connections.Request(answer, bytes, wanted.waits(), open -> open.acquire(answer, refused)));
         }
     }
 

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,11 +26,23 @@ final class CoordinationState implements StateMachine {
     /** The format of snapshots once the state has seen feature level 2. Until then, earlier releases can read them. */
     private static final byte REVISED_FORMAT = 2;
 
+    private final LongSupplier nanoTime;
     private PermitTable claims = new PermitTable();
     private PersistentMap<String, Long> counters = PersistentMap.empty();
     private Maps maps = Maps.EMPTY;
-    private LeaseTable leases = new LeaseTable();
+    private LeaseTable leases;
     private boolean isRevised;
+
+    /** A state that measures no leases itself. */
+    CoordinationState() {
+        this(() -> 0);
+    }
+
+    /** A state that measures leases on this monotonic clock, which affects no result, event or snapshot. */
+    CoordinationState(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.leases = new LeaseTable(nanoTime);
+    }
 
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
@@ -97,7 +110,7 @@ final class CoordinationState implements StateMachine {
         }
     }
 
-    /** The commands of feature level 2. Below it they have no effect, as on members that do not know them. */
+    /** The commands of later feature levels. Below its level each has no effect, as on members that do not know it. */
     private Bytes applyRevised(ApplyContext context, byte kind, DataInputStream command) throws IOException {
         return switch (kind) {
             case Messages.ACQUIRE_READ -> acquire(context, Side.READ, command);
@@ -108,6 +121,10 @@ final class CoordinationState implements StateMachine {
             case Messages.RELEASE_LEASE ->
                 leases.release(context, command.readUTF(), command.readLong(), command.readLong());
             case Messages.MEASURED -> leases.measured(TimeLeft.readAll(command));
+            case Messages.LEAVE_QUEUE ->
+                context.features() >= Levels.SHAPES
+                        ? Messages.number(claims.leaveQueue(context, command.readLong()))
+                        : Bytes.EMPTY;
             default -> Bytes.EMPTY;
         };
     }
@@ -170,6 +187,7 @@ final class CoordinationState implements StateMachine {
                 case Messages.QUERY_USES -> uses(source.readUTF(), source.readUTF(), source.readInt());
                 case Messages.QUERY_HOLDERS -> countHolders(source.readUTF(), source.readLong(), source.readLong());
                 case Messages.QUERY_LEASES -> leases.timesLeft();
+                case Messages.QUERY_MEASURED -> leases.measuredHere(source.readUTF());
                 case Messages.QUERY_LIFETIMES -> Messages.number(maps.due().size());
                 case Messages.QUERY_HOLDER -> claims.holder(source.readUTF());
                 case Messages.QUERY_COUNTER -> Messages.number(counter(source.readUTF()));
@@ -234,6 +252,6 @@ final class CoordinationState implements StateMachine {
             counters = counters.with(source.readUTF(), source.readLong());
         }
         maps = Maps.read(source);
-        leases = isRevised ? LeaseTable.read(source) : new LeaseTable();
+        leases = isRevised ? LeaseTable.read(source, nanoTime) : new LeaseTable(nanoTime);
     }
 }

@@ -10,6 +10,7 @@ import io.raftkit.model.Published;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ final class EventSubscription {
     private final Bytes query;
     private final Consumer<Bytes> state;
     private final Consumer<Bytes> event;
+    private final AtomicLong failures = new AtomicLong();
     private volatile CompletableFuture<?> request = new CompletableFuture<>();
     private volatile boolean isClosed;
 
@@ -89,7 +91,13 @@ final class EventSubscription {
         }
     }
 
+    /** The number of requests that have failed so far. */
+    long failures() {
+        return failures.get();
+    }
+
     private void later(Throwable failure, Runnable action) {
+        failures.incrementAndGet();
         if (!isClosed && !(Failures.cause(failure) instanceof NodeStoppedException)) {
             access.sessions().schedule(DELAY, action);
         }

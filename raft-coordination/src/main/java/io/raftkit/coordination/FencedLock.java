@@ -20,10 +20,13 @@ import java.util.concurrent.TimeoutException;
  * <p>Waiters get the lock in the order of their requests. It belongs to the {@link Held}, not to a thread, and is not
  * reentrant: a process that acquires it twice waits for itself. {@link #asLock} gives a view that is.
  *
- * <p>{@code acquire} waits as long as the cluster cannot be reached. If this process loses its session meanwhile, it
- * goes to the end of the queue.
+ * <p>{@code acquire} waits as long as the cluster cannot be reached. If this process loses its session meanwhile, or
+ * cannot read the state for longer than the session timeout, it goes to the end of the queue.
  */
 public final class FencedLock {
+    /** How long after its timeout a caller waits for the cluster to say whether it has the lock. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
+
     private final Coordination coordination;
     private final String name;
     private final int permits;
@@ -60,17 +63,18 @@ public final class FencedLock {
     }
 
     /**
-     * Acquires the lock, waiting up to {@code timeout}, which includes the round trip to the cluster. With zero or
-     * less, it asks once and waits for the answer, like {@link #tryAcquire}.
+     * Acquires the lock, waiting up to {@code timeout} for other holders. The cluster decides whether it was in time, so
+     * the shortest timeout gets a free lock. Waiting for that answer adds up to a second. With zero or less, it asks
+     * once and waits for the answer, like {@link #tryAcquire}.
      *
      * @throws TimeoutException if the lock was not acquired in time; the request then leaves the queue
      */
     public Held acquire(Duration timeout) throws InterruptedException, TimeoutException {
         coordination.requireMayWait("acquire()");
         long nanos = TimeUnit.NANOSECONDS.convert(timeout); // 292 years at most
-        CompletableFuture<Held> answer = request(nanos > 0);
+        Acquisition answer = request(nanos > 0);
         try {
-            return nanos > 0 ? answer.get(nanos, TimeUnit.NANOSECONDS) : answer.get();
+            return nanos > 0 ? await(answer, nanos) : answer.get();
         } catch (InterruptedException e) {
             giveBack(answer);
             throw e;
@@ -86,11 +90,22 @@ public final class FencedLock {
         }
     }
 
+    private static Held await(Acquisition answer, long nanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        try {
+            return answer.get(nanos, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            answer.stopWaiting();
+            long withoutAnswer = answer.wasQueued() ? 0 : nanos;
+            return answer.get(ANSWER_TIMEOUT.toNanos() - withoutAnswer, TimeUnit.NANOSECONDS);
+        }
+    }
+
     private TimeoutException timedOut(Duration timeout) {
         return new TimeoutException("could not acquire " + name + " within " + timeout);
     }
 
-    private CompletableFuture<Held> request(boolean waits) {
+    Acquisition request(boolean waits) {
         return coordination.acquire(new PermitRequest(name, permits, waits, label, side));
     }
 

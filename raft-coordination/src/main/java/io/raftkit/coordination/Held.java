@@ -1,5 +1,6 @@
 package io.raftkit.coordination;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,9 @@ import org.slf4j.LoggerFactory;
  * <p>It is lost when the cluster has heard nothing from this process for the session timeout. This process reports the
  * loss before the cluster grants the lock to another one, provided that the process and its clocks keep running. Pass
  * the {@link #token} to the protected resource: only that is always safe.
+ *
+ * <p>Close it also after a loss, when the work under it has stopped. After a revocation, the next holder waits for
+ * that: up to the session timeout, and at most ten seconds unless a {@link Candidacy} holds it.
  */
 public final class Held implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Held.class);
@@ -20,10 +24,17 @@ public final class Held implements AutoCloseable {
     /** A future stays in memory until it completes, so a holder that polls {@link #lost} must not get ever more. */
     private static final int MAX_OWN_FUTURES = 1_000;
 
+    /** How long the callbacks of {@link #lost} may delay a release that does not wait for {@link #close}. */
+    private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Some holders never close a lost lock, and a session timeout may be an hour. */
+    private static final Duration MAX_STOP_TIMEOUT = Duration.ofSeconds(10);
+
     private final Connection connection;
     private final String name;
     private final long request;
     private final long token;
+    private volatile boolean isOfTask;
 
     // Guarded by this object.
     private Runnable onLoss = () -> {};
@@ -65,8 +76,9 @@ public final class Held implements AutoCloseable {
 
     /**
      * Completes when the lock is lost, or taken away by closing its {@link Candidacy} or {@link Coordination}; not when
-     * you close this object. Callbacks run on a thread of their own, and may block. This process releases the lock when
-     * they have returned, or after a second. {@link #isStoppedCleanly} tells the two causes apart.
+     * you close this object. Callbacks run on a thread of their own, and may block. After a revocation, {@link #close}
+     * releases the lock when they have returned. Otherwise this process waits a second for them. {@link
+     * #isStoppedCleanly} tells a loss from closing.
      *
      * <p>Each call returns a new future: cancel it to remove its callbacks. While 1,000 are incomplete, further calls
      * share one that cannot be cancelled, so poll {@link #isSurelyMine} instead. {@code orTimeout} and {@code
@@ -100,6 +112,17 @@ public final class Held implements AutoCloseable {
         return isStoppedCleanly;
     }
 
+    /** Notes that a task holds this lock, and that it is closed when the task ends. */
+    void belongsToTask() {
+        isOfTask = true;
+    }
+
+    /** How long the holder may take to stop after a loss. */
+    private Duration stopTimeout() {
+        Duration session = connection.sessionTimeout();
+        return isOfTask || session.compareTo(MAX_STOP_TIMEOUT) < 0 ? session : MAX_STOP_TIMEOUT;
+    }
+
     /** Runs a short action when the lock is lost, or at once if it was. */
     synchronized void onLoss(Runnable action) {
         onLoss = action;
@@ -109,11 +132,20 @@ public final class Held implements AutoCloseable {
     }
 
     /**
-     * Marks the lock as lost: others may get it from now on. Also releases it, in case the session is still open.
+     * Marks the lock as lost because the session may have ended. Also releases it, in case the session is still open.
      *
      * @param reason why it was lost, for the log message
      */
     void lose(String reason) {
+        lose(reason, isOfTask);
+    }
+
+    /** Marks the lock as lost while the session lasts. It is released when its holder closes it, or at a timeout. */
+    void giveUp(String reason) {
+        lose(reason, true);
+    }
+
+    private void lose(String reason, boolean awaitsClose) {
         synchronized (this) {
             if (isReleased) {
                 return;
@@ -123,7 +155,19 @@ public final class Held implements AutoCloseable {
             withdraw(false);
         }
         LOG.warn("lost {} with token {}: {}", name, token, reason);
-        var unused = releaseAfterCallbacks();
+        if (!awaitsClose) {
+            var unused = connection.releaseAfter(this::hasPendingCallbacks, request, CALLBACK_TIMEOUT);
+            return;
+        }
+        Duration timeout = stopTimeout();
+        connection.releaseAtLatest(
+                timeout,
+                request,
+                () -> LOG.warn(
+                        "releasing {} with token {}, although its holder has not stopped and closed it within {}",
+                        name,
+                        token,
+                        timeout));
     }
 
     /** Takes the lock from its holder because the coordination is closed. Completes when others can acquire it. */
@@ -134,7 +178,7 @@ public final class Held implements AutoCloseable {
         if (withdraw()) {
             LOG.info("lost {} with token {}: the coordination was closed", name, token);
         }
-        return releaseAfterCallbacks();
+        return connection.releaseAfter(this::hasPendingCallbacks, request, CALLBACK_TIMEOUT);
     }
 
     /** Tells the holder to stop, but does not release the lock. Returns false if it was lost or closed before. */
@@ -154,10 +198,6 @@ public final class Held implements AutoCloseable {
         return true;
     }
 
-    private CompletableFuture<Void> releaseAfterCallbacks() {
-        return connection.releaseAfter(this::hasPendingCallbacks, request);
-    }
-
     private synchronized boolean hasPendingCallbacks() {
         return losses.stream().anyMatch(Loss::hasPendingCallbacks);
     }
@@ -174,6 +214,8 @@ public final class Held implements AutoCloseable {
     /** Releases the lock without waiting for the cluster. */
     @Override
     public void close() {
-        var unused = release();
+        var unused = hasPendingCallbacks()
+                ? connection.releaseAfter(this::hasPendingCallbacks, request, stopTimeout())
+                : release();
     }
 }

@@ -46,8 +46,9 @@ public final class Leadership {
         default void gained(long token) {}
 
         /**
-         * This process no longer leads. If the candidacy was closed, the leadership is released when this method has
-         * returned. If it was lost, another process may lead already.
+         * This process no longer leads. After a revocation, or if the candidacy was closed, the next leader begins
+         * when this method has returned. If the session has ended, or a revocation is longer ago than the session
+         * timeout, another process may lead already.
          */
         default void lost() {}
     }

@@ -114,10 +114,17 @@ public final class Lease implements AutoCloseable {
         });
     }
 
-    /** A job does not miss its turn only because this process has heard of the last one a moment late. */
+    /** A job does not miss its turn only because this process has heard of the last one late. */
     private void refused(CompletableFuture<Optional<Lease>> answer, int attempt, long refusal) {
-        Duration left = watch.left(name);
-        if (refusal == LeaseTable.UNMEASURED && left.compareTo(SLACK) <= 0 && attempt < MAX_ATTEMPTS) {
+        if (refusal == LeaseTable.UNMEASURED && attempt < MAX_ATTEMPTS) {
+            var unused = watch.left(name, SLACK).thenAccept(left -> retryIfSoon(answer, attempt, left));
+        } else {
+            answer.complete(Optional.empty());
+        }
+    }
+
+    private void retryIfSoon(CompletableFuture<Optional<Lease>> answer, int attempt, Duration left) {
+        if (left.compareTo(SLACK) <= 0) {
             link.schedule(left, () -> link.executeApart(() -> acquire(answer, attempt + 1)));
         } else {
             answer.complete(Optional.empty());

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * at twice the normal speed (ADR 0021). So a lease ends when its time is over in the log, and a process has also
  * measured that time on its monotonic clock: see {@link LeaseWatch}. If no process does, it ends by the <em>steady
  * time</em>: the time of the log without its steps between terms, of which it needs twice as much, and a margin.
+ *
+ * <p>Each replica also measures, for processes that are too short-lived for it. That is not replicated state: only
+ * {@link #measuredHere} shows it, and it takes effect through the request of the process that has asked.
  *
  * <p>The holder of a revoked lease is not told. So the lease ends early only when there is no sign that its job still
  * runs: the holder has released it, or the session of its latest request has ended.
@@ -68,8 +72,9 @@ final class LeaseTable {
      * @param left the time that was not measured yet; its revision changes with each extension and release
      * @param until its end in the time of the log
      * @param dropAt its end in the steady time
+     * @param localEnd its end on the monotonic clock of this replica, in nanoseconds
      */
-    private record Entry(Holder holder, State state, TimeLeft left, long until, long dropAt) {
+    private record Entry(Holder holder, State state, TimeLeft left, long until, long dropAt, long localEnd) {
         Due due() {
             return new Due(dropAt, left.revision());
         }
@@ -79,7 +84,7 @@ final class LeaseTable {
         }
 
         Entry with(Holder newHolder, State newState) {
-            return new Entry(newHolder, newState, left, until, dropAt);
+            return new Entry(newHolder, newState, left, until, dropAt, localEnd);
         }
 
         LockUse use() {
@@ -101,6 +106,7 @@ final class LeaseTable {
         }
     }
 
+    private final LongSupplier nanoTime;
     private PersistentMap<String, Entry> entries = PersistentMap.empty();
     private PersistentMap<Due, String> due = PersistentMap.empty();
     private final Map<Long, Set<String>> namesBySession = new HashMap<>();
@@ -110,6 +116,10 @@ final class LeaseTable {
     // Of the latest command.
     private long term;
     private long timestamp;
+
+    LeaseTable(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
 
     /** Advances the steady time, and drops the leases that have ended by it. */
     void advance(ApplyContext context) {
@@ -217,9 +227,23 @@ final class LeaseTable {
 
     private TimeLeft set(ApplyContext context, String name, Holder holder, State state, long millis) {
         TimeLeft left = new TimeLeft(name, ++lastRevision, Math.max(0, Math.min(millis, MAX_MILLIS)));
-        put(new Entry(holder, state, left, timestamp + left.millis(), dropAt(left)));
+        put(new Entry(holder, state, left, timestamp + left.millis(), dropAt(left), localEnd(left)));
         context.publish(Messages.encode(Messages.LEASED, left::writeTo));
         return left;
+    }
+
+    private long localEnd(TimeLeft left) {
+        return nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(left.millis());
+    }
+
+    /** The answer to {@link Messages#queryMeasured}. The time is rounded up, and not 0, which stands for no lease. */
+    Bytes measuredHere(String name) {
+        Entry present = entries.get(name);
+        if (present == null) {
+            return Bytes.EMPTY;
+        }
+        long millis = TimeUnit.NANOSECONDS.toMillis(Math.max(0, present.localEnd - nanoTime.getAsLong())) + 1;
+        return Messages.write(present.left.withMillis(millis)::writeTo);
     }
 
     private long dropAt(TimeLeft left) {
@@ -252,7 +276,8 @@ final class LeaseTable {
             remove(report.name());
         } else {
             long dropAt = Math.min(present.dropAt, dropAt(left));
-            put(new Entry(present.holder, present.state, left, present.until, dropAt));
+            long localEnd = present.localEnd + Math.min(0, localEnd(left) - present.localEnd);
+            put(new Entry(present.holder, present.state, left, present.until, dropAt, localEnd));
         }
         return left.millis() > 0;
     }
@@ -326,8 +351,8 @@ final class LeaseTable {
         target.writeLong(entry.dropAt);
     }
 
-    static LeaseTable read(DataInputStream source) throws IOException {
-        LeaseTable read = new LeaseTable();
+    static LeaseTable read(DataInputStream source, LongSupplier nanoTime) throws IOException {
+        LeaseTable read = new LeaseTable(nanoTime);
         read.lastRevision = source.readLong();
         read.steadyTime = source.readLong();
         read.term = source.readLong();
@@ -336,7 +361,8 @@ final class LeaseTable {
             Holder holder = new Holder(
                     source.readLong(), source.readLong(), source.readLong(), source.readUTF(), source.readLong());
             State state = State.valueOf(source.readUTF());
-            read.put(new Entry(holder, state, TimeLeft.read(source), source.readLong(), source.readLong()));
+            TimeLeft time = TimeLeft.read(source);
+            read.put(new Entry(holder, state, time, source.readLong(), source.readLong(), read.localEnd(time)));
         }
         return read;
     }

@@ -85,8 +85,24 @@ final class LeaseWatch {
         return known != null && known.leftAt(link.nanoTime()).millis() == 0 ? known.left.revision() : 0;
     }
 
-    /** The time of this lease that is still to be measured. */
-    synchronized Duration left(String name) {
+    /**
+     * The time of this lease that is still to be measured. If it is above {@code negligible}, a server is asked what it
+     * has measured. The future does not fail: servers of earlier releases do not know that query.
+     */
+    CompletableFuture<Duration> left(String name, Duration negligible) {
+        Duration own = left(name);
+        if (own.compareTo(negligible) <= 0) {
+            return CompletableFuture.completedFuture(own);
+        }
+        return coordination
+                .query(Messages.queryMeasured(name), answer -> {
+                    heard(answer);
+                    return answer.isEmpty() ? Duration.ZERO : left(name);
+                })
+                .exceptionally(failure -> left(name));
+    }
+
+    private synchronized Duration left(String name) {
         Heard known = leases.get(name);
         return Duration.ofMillis(
                 known == null ? 0 : known.leftAt(link.nanoTime()).millis());

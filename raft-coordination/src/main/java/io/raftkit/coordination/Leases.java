@@ -18,8 +18,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Unlike a {@link FencedLock}, a lease belongs to no session. It outlasts the shutdown or death of its process, and
  * it ends after its maximum time even if the job still runs. No wall clock can end it early: its time must be over in
- * the log, and on the monotonic clock of a process that uses leases. Time in which no such process runs counts half at
- * most.
+ * the log, and on the monotonic clock of a server, or of a process that uses leases.
  *
  * <p>Below feature level 2, requests fail with {@link io.raftkit.error.InvalidRequestException}.
  */

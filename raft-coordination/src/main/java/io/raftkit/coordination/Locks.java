@@ -79,10 +79,10 @@ public final class Locks {
     /**
      * Takes a lock from all its present holders, and waits until they have lost it.
      *
-     * <p>The holder sees an ordinary loss: see {@link Held#lost}. The next waiter gets the lock when the holder
-     * has confirmed the loss, or when its session has ended, because {@link Held#isSurelyMine} is false by then. So a
-     * holder that is paused or cut off delays this by the session timeout. A holder that runs a release without feature
-     * level 2 cannot be told: it keeps the lock until it releases it, or until its process is stopped.
+     * <p>The holder sees an ordinary loss: see {@link Held#lost}. The next waiter gets the lock when the holder has
+     * stopped: it has closed or unlocked the lock, or its leader task has ended. A holder that does not stop, or is
+     * paused or cut off, delays this by up to the session timeout: see {@link Held}. A holder that runs a release
+     * without feature level 2 cannot be told: it keeps the lock until it releases it, or until its process is stopped.
      *
      * <p>The holder of a {@link Lease} is not told, but cannot extend it any more. The lease ends, without its minimum
      * time, when the holder has released it or its session has ended. If that holder was only paused or cut off, its
@@ -211,8 +211,8 @@ public final class Locks {
                 return "its holder has not released it within " + timeout + ", and cannot be told. It ends with the"
                         + " job, or with the session of the holder: stop its process";
             }
-            return "its holder has not confirmed that within " + timeout + ". It passes on when the holder confirms, or"
-                    + " when its session ends"
+            return "its holder has not confirmed that within " + timeout + ". It passes on when the holder has stopped,"
+                    + " or after the timeout of its session"
                     + (left.longAt(Long.BYTES) == 0
                             ? ""
                             : ". The holder may run an earlier release, which cannot be told: stop its process");

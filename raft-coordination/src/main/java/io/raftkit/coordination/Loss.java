@@ -21,6 +21,7 @@ final class Loss extends RequestFuture<Void> {
     private final boolean isShared;
     private volatile boolean isAnnounced;
     private volatile boolean hasPendingCallbacks;
+    private volatile @Nullable Thread callbackThread;
 
     Loss(BooleanSupplier isOwnThread, boolean isShared) {
         super(isOwnThread);
@@ -31,14 +32,15 @@ final class Loss extends RequestFuture<Void> {
         hasPendingCallbacks = getNumberOfDependents() > 0;
         isAnnounced = true;
         CALLBACKS.execute(() -> {
+            callbackThread = Thread.currentThread();
             super.complete(null);
             hasPendingCallbacks = false;
         });
     }
 
-    /** Whether callbacks that were added before the announcement have not returned yet. */
+    /** Whether callbacks that were added before the announcement have not returned yet, on another thread. */
     boolean hasPendingCallbacks() {
-        return hasPendingCallbacks;
+        return hasPendingCallbacks && !Thread.currentThread().equals(callbackThread);
     }
 
     @Override

@@ -31,6 +31,9 @@ final class Messages {
     static final byte RELEASE_LEASE = 20;
     static final byte MEASURED = 21;
 
+    // From feature level 3 on.
+    static final byte LEAVE_QUEUE = 32;
+
     static final byte QUERY_GRANTS = 1;
     static final byte QUERY_HOLDER = 2;
     static final byte QUERY_COUNTER = 3;
@@ -40,6 +43,7 @@ final class Messages {
     static final byte QUERY_HOLDERS = 17;
     static final byte QUERY_LEASES = 18;
     static final byte QUERY_LIFETIMES = 19;
+    static final byte QUERY_MEASURED = 32;
 
     static final byte GRANTED = 1;
     static final byte CHANGED = 2;
@@ -113,6 +117,11 @@ final class Messages {
         return encode(RELEASE, target -> target.writeLong(request));
     }
 
+    /** Removes a request if it still waits. The result is its token if it was granted before. */
+    static Bytes leaveQueue(long request) {
+        return encode(LEAVE_QUEUE, target -> target.writeLong(request));
+    }
+
     /** Ends a lease after a further time. */
     static Bytes releaseLease(String name, long holder, long keptMillis) {
         return encode(RELEASE_LEASE, target -> {
@@ -129,6 +138,11 @@ final class Messages {
                 lease.writeTo(target);
             }
         });
+    }
+
+    /** Asks for the {@link TimeLeft} of a lease by the clock of the server that answers; empty if it is gone. */
+    static Bytes queryMeasured(String lease) {
+        return encode(QUERY_MEASURED, target -> target.writeUTF(lease));
     }
 
     static Bytes queryLeases() {

@@ -202,6 +202,16 @@ final class PermitTable {
         }
     }
 
+    /** Removes a request of the session unless it was granted. Returns its token, or {@link #NONE}. */
+    long leaveQueue(ApplyContext context, long request) {
+        Claim claim = claims.getOrDefault(context.session(), new TreeMap<>()).get(request);
+        if (claim != null && claim.token != NONE) {
+            return claim.token;
+        }
+        release(context, request);
+        return NONE;
+    }
+
     /** Releases all permits of a session, and then grants them to waiters. */
     void sessionEnded(ApplyContext context, long session) {
         Map<Long, Claim> own = claims.remove(session);

@@ -123,9 +123,10 @@ public final class ReentrantFencedLock implements Lock {
             holds.put(key(), hold.plus(-1));
         } else {
             holds.remove(key());
-            CompletableFuture<Void> released = hold.held.release();
             if (wasMine && !coordination.access().sessions().isOwnThread()) {
-                awaitRelease(released);
+                awaitRelease(hold.held.release());
+            } else {
+                hold.held.close();
             }
         }
         if (!wasMine) {

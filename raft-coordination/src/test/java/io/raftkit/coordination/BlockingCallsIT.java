@@ -3,6 +3,7 @@ package io.raftkit.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.testkit.cluster.TestCluster;
 import io.raftkit.typed.Codec;
 import java.time.Duration;
@@ -101,7 +102,7 @@ class BlockingCallsIT {
         }
     }
 
-    /** The holder cannot hear of the revocation, and its keep-alive requests still reach the cluster. */
+    /** The holder cannot hear of a revocation or a grant, and its keep-alive requests still reach the cluster. */
     @Test
     @Tag("full")
     void revokedLockPassesOnWhileAListenerBlocksItsHolder() throws InterruptedException, TimeoutException {
@@ -111,6 +112,9 @@ class BlockingCallsIT {
                 Coordination holder = Coordination.on(cluster.followers().get(0), Duration.ofSeconds(3));
                 Coordination other = Coordination.on(cluster.leader())) {
             Held held = holder.lock("a").acquire();
+            Held awaited = other.lock("b").acquire();
+            CompletableFuture<Held> waiting = holder.lock("b").acquireAsync();
+            Eventually.holds("it waits", () -> other.locks().list("lock/b").size() == 2);
             holder.map("m", Codec.TEXT).listen((key, value) -> {
                 blocked.complete(null);
                 unblocked.join();
@@ -118,13 +122,16 @@ class BlockingCallsIT {
             try {
                 other.map("m", Codec.TEXT).put("x", "1"); // only now: listen() itself may pass the current values
                 blocked.join();
+                awaited.close();
                 CompletableFuture<Held> next = other.lock("a").acquireAsync();
                 other.locks().revoke("lock/a", held.token(), Duration.ofSeconds(30));
                 assertThat(next).succeedsWithin(Duration.ofSeconds(30));
                 assertThat(held.isSurelyMine()).isFalse();
+                other.lock("b").acquire(Duration.ofSeconds(30)).close();
             } finally {
                 unblocked.complete(null);
             }
+            assertThat(waiting).succeedsWithin(Duration.ofSeconds(30));
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ public final class CoordinationSimulation implements LongConsumer {
             }
             machines.all.stream().filter(machine -> !machine.isUp()).forEach(Machines.Machine::start);
             awaitTurns(machines.all);
+            passOverAFullDisk();
             endApplications(machines.all.get(0));
 
             isOver = false;
@@ -98,6 +100,18 @@ public final class CoordinationSimulation implements LongConsumer {
                 violated("Short Pauses Cost No Lock", "a lock was lost in a healthy cluster");
             }
             var unused = coordination.closeAsync();
+        }
+
+        /** A follower renews its session but applies nothing. It keeps no claims, and later takes turns again. */
+        private void passOverAFullDisk() {
+            Machines.Machine sick = machines.follower();
+            List<Machines.Machine> others =
+                    machines.all.stream().filter(each -> each != sick).toList();
+            sick.fillDisk(OUTAGE);
+            machines.pass(TIMEOUT.multipliedBy(2));
+            awaitTurns(others);
+            sick.makeRoom();
+            awaitTurns(machines.all);
         }
 
         private void check() {
@@ -165,7 +179,7 @@ public final class CoordinationSimulation implements LongConsumer {
                 return;
             }
             machine.pauseBetweenClocks(machines.upTo(100));
-            switch (machines.random.nextInt(9)) {
+            switch (machines.random.nextInt(10)) {
                 case 0 -> machine.crash();
                 case 1 -> machine.pause(machines.upTo(9_000));
                 case 2 -> machine.suspend(machines.upTo(9_000));
@@ -183,6 +197,7 @@ public final class CoordinationSimulation implements LongConsumer {
                             .filter(Machines.Machine::isRunning)
                             .filter(each -> each.node().status().isLeader())
                             .forEach(leader -> leader.pause(machines.upTo(9_000)));
+                case 7 -> machine.fillDisk(machines.upTo(9_000));
                 default -> {
                     var unused = machine.node().transferLeadership();
                 }
@@ -242,9 +257,11 @@ public final class CoordinationSimulation implements LongConsumer {
             if (isOver) {
                 return;
             }
-            CompletableFuture<Held> wanted = lock.acquireAsync();
-            if (machines.random.nextInt(4) == 0) {
-                machine.later(machines.upTo(2_000), () -> wanted.cancel(false));
+            Acquisition wanted = lock.request(true);
+            switch (machines.random.nextInt(8)) {
+                case 0, 1 -> machine.later(machines.upTo(2_000), () -> wanted.cancel(false));
+                case 2 -> machine.later(machines.upTo(2_000), wanted::stopWaiting);
+                default -> {}
             }
             Runnable next = () -> useForever(machine, name, lock, permits);
             whenDone(wanted, (held, failure) -> {
@@ -343,7 +360,10 @@ public final class CoordinationSimulation implements LongConsumer {
         private <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
             var unused = future.whenComplete((result, failure) -> {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                if (cause != null && !(cause instanceof RaftException || cause instanceof CancellationException)) {
+                if (cause != null
+                        && !(cause instanceof RaftException
+                                || cause instanceof CancellationException
+                                || cause instanceof TimeoutException)) {
                     violated("No Unexpected Error", "a request failed with " + cause);
                 }
                 try {

@@ -7,6 +7,7 @@ import io.raftkit.testkit.contract.StateMachineContract;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 public class CoordinationStateContractTest extends StateMachineContract {
@@ -17,7 +18,8 @@ public class CoordinationStateContractTest extends StateMachineContract {
 
     /** The first byte of a command is its session, or 0 if the session in the second byte ends. */
     private static final class WithSessions implements StateMachine {
-        private final CoordinationState state = new CoordinationState();
+        /** Its clock must not matter. */
+        private final CoordinationState state = new CoordinationState(new SplittableRandom()::nextLong);
 
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
@@ -32,7 +34,7 @@ public class CoordinationStateContractTest extends StateMachineContract {
                     command.at(0),
                     0,
                     context.publisher(),
-                    context.index() < REVISED_FROM ? Levels.SESSIONS : Levels.REVISED_RULES);
+                    context.index() < REVISED_FROM ? Levels.SESSIONS : Levels.NEWEST);
             return state.apply(ofSession, command.slice(1));
         }
 
@@ -75,7 +77,7 @@ public class CoordinationStateContractTest extends StateMachineContract {
     private static Bytes ofSession(RandomGenerator random) {
         String name = NAMES[random.nextInt(NAMES.length)];
         Bytes value = Bytes.utf8(NAMES[random.nextInt(NAMES.length)]);
-        return switch (random.nextInt(15)) {
+        return switch (random.nextInt(16)) {
             case 9 ->
                 Messages.acquire(random.nextInt(10), new PermitRequest("rw", 9, true, "", PermitRequest.Side.READ));
             case 10 ->
@@ -92,6 +94,7 @@ public class CoordinationStateContractTest extends StateMachineContract {
                         .encode();
             case 13 -> Messages.releaseLease("lease/" + name, random.nextInt(2), random.nextInt(3));
             case 14 -> Messages.measured(List.of(new TimeLeft("lease/" + name, random.nextInt(20), random.nextInt(3))));
+            case 15 -> Messages.leaveQueue(random.nextInt(10));
             case 0, 1 -> Messages.release(random.nextInt(10));
             case 2 -> Messages.add(name, random.nextInt(-3, 3));
             case 3 -> Messages.compareAndSet(name, random.nextInt(3), random.nextInt(3));

@@ -51,6 +51,13 @@ class EarlierReleaseTest {
     }
 
     @Test
+    void leavingAQueueWaitsForFeatureLevel3() throws IOException {
+        state.restore(new ByteArrayInputStream(HexFormat.of().parseHex(SNAPSHOT)));
+        assertThat(apply(Levels.REVISED_RULES, Messages.leaveQueue(2))).isEqualTo(Bytes.EMPTY);
+        assertThat(usesIn(state)).hasSize(2);
+    }
+
+    @Test
     void locksOfAnEarlierSnapshotCanBeRevokedLater() throws IOException {
         state.restore(new ByteArrayInputStream(HexFormat.of().parseHex(SNAPSHOT)));
         apply(Levels.REVISED_RULES, Messages.revoke("lock/a", 1, Long.MAX_VALUE));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemoryNetwork;
 import io.raftkit.memory.MemorySnapshotStore;
@@ -93,6 +94,28 @@ class LeadershipIT {
             assertThat(leadership.lock().tryAcquire()).as("while the job runs").isEmpty();
             jobEnds.complete(null);
             assertThat(leadership.lock().acquireAsync()).succeedsWithin(Duration.ofMinutes(1));
+        }
+    }
+
+    /** Spring's event {@code Lost} is published by such a listener. */
+    @Test
+    void revokedLeadershipPassesOnWhenTheListenerHasReturned() throws InterruptedException {
+        CompletableFuture<Integer> holdersWhileStopping = new CompletableFuture<>();
+        try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine);
+                Coordination coordination = Coordination.on(cluster.leader(), Duration.ofHours(1))) {
+            Locks locks = coordination.locks();
+            Candidacy candidacy = coordination.leadership("a").campaign(new Leadership.Listener() {
+                @Override
+                public void lost() {
+                    new CompletableFuture<Void>()
+                            .completeOnTimeout(null, 100, TimeUnit.MILLISECONDS)
+                            .join(); // a step
+                    holdersWhileStopping.complete(locks.list().size());
+                }
+            });
+            Eventually.holds("it leads", candidacy::isLeader);
+            assertThat(locks.revokeAsync("leadership/a", Duration.ofMinutes(1))).succeedsWithin(Duration.ofMinutes(1));
+            assertThat(holdersWhileStopping).isCompletedWithValue(1);
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,7 @@ class LeasesTest {
 
     @Test
     void leaseThatNoProcessMeasuresEndsByTheTimeOfTheLog() {
+        machines.measuresLeases = false;
         machines.start(machine -> {});
         Machines.Machine machine = machines.follower();
         for (int run = 0; run < 2; run++) {
@@ -148,6 +150,44 @@ class LeasesTest {
             machines.get(processes.get(machine.id).closeAsync());
             machines.pass(Duration.ofSeconds(160));
         }
+    }
+
+    /** As a job of cron does. */
+    private static CompletableFuture<Optional<Lease>> tryInShortProcess(Machines.Machine machine, Duration time) {
+        Coordination process = Coordination.on(machine.node());
+        return process.leases().tryAcquireAsync("job", time, time).whenComplete((lease, failure) -> {
+            var unused = process.closeAsync();
+        });
+    }
+
+    @Test
+    void leaseOfShortProcessesEndsOnTimeAlthoughTheLogRunsAhead() {
+        machines.start(machine -> {});
+        machines.follower();
+        machines.all.forEach(
+                machine -> machine.stepWallClock(Duration.ofHours(1).toMillis()));
+        Duration time = Duration.ofSeconds(7);
+        for (Machines.Machine machine : machines.all) {
+            assertThat(machines.get(tryInShortProcess(machine, time))).isPresent();
+            machines.pass(time.minusSeconds(1));
+            assertThat(machines.get(tryInShortProcess(machine, time))).isEmpty();
+            machines.pass(Duration.ofSeconds(3));
+        }
+    }
+
+    @Test
+    void serversMeasureALeaseOfASnapshotFromTheirRestart() {
+        machines.start(machine -> {});
+        Machines.Machine machine = machines.follower();
+        assertThat(machines.get(tryInShortProcess(machine, AT_LEAST))).isPresent();
+        machines.pass(STEP);
+        machines.all.forEach(each -> machines.get(each.node().snapshot()));
+        machines.all.forEach(Machines.Machine::crash);
+        machines.all.forEach(each -> each.stepWallClock(Duration.ofDays(1).toMillis()));
+        machines.all.forEach(Machines.Machine::start);
+        assertThat(machines.get(tryInShortProcess(machine, AT_LEAST))).isEmpty();
+        machines.pass(AT_LEAST.plusSeconds(1));
+        assertThat(machines.get(tryInShortProcess(machine, AT_LEAST))).isPresent();
     }
 
     @Test
@@ -334,7 +374,12 @@ class LeasesTest {
         machines = new Machines(seed);
         machines.start(machine -> {
             processes.put(machine.id, Coordination.on(machine.node()));
-            schedule(machine, leases(machine), atLeast, runs);
+            schedule(
+                    machine,
+                    () -> seed % 3 == 2
+                            ? tryInShortProcess(machine, atLeast)
+                            : leases(machine).tryAcquireAsync("job", atLeast, atLeast),
+                    runs);
         });
         for (int i = 0; i < 30; i++) {
             machines.pass(machines.upTo(6_000));
@@ -348,13 +393,14 @@ class LeasesTest {
         }
     }
 
-    private void schedule(Machines.Machine machine, Leases leases, Duration atLeast, List<Long> runs) {
-        var unused = leases.tryAcquireAsync("job", atLeast, atLeast).whenComplete((lease, failure) -> {
+    private void schedule(
+            Machines.Machine machine, Supplier<CompletableFuture<Optional<Lease>>> turn, List<Long> runs) {
+        var unused = turn.get().whenComplete((lease, failure) -> {
             if (failure == null && lease.isPresent()) {
                 runs.add(machines.time.now());
                 machine.later(machines.upTo(3_000), lease.get()::close);
             }
-            machine.later(machines.upTo(1_000), () -> schedule(machine, leases, atLeast, runs));
+            machine.later(machines.upTo(1_000), () -> schedule(machine, turn, runs));
         });
     }
 
@@ -363,12 +409,13 @@ class LeasesTest {
             machine.start();
             return;
         }
-        switch (machines.random.nextInt(6)) {
+        switch (machines.random.nextInt(7)) {
             case 0 -> machine.crash();
             case 1 -> machine.pause(machines.upTo(12_000));
             case 2 -> machine.suspend(machines.upTo(12_000));
             case 3 -> machine.cut(machines.upTo(12_000));
             case 4 -> machine.stepWallClock(machines.upTo(60_000).toMillis());
+            case 5 -> machine.fillDisk(machines.upTo(12_000));
             default -> {
                 var unused = machine.node().administration().transferLeadership();
             }

@@ -101,11 +101,13 @@ class LocksTest {
         CompletableFuture<Boolean> wasSure = ask(other.lock("a")).thenApply(next -> held.isSurelyMine());
 
         CompletableFuture<Integer> revoked = other.locks().revokeAsync("lock/a", LONG);
-        machines.pass(Duration.ofSeconds(1));
+        machines.pass(MOMENT);
+        assertThat(held.lost()).isDone();
+        held.close();
+        machines.pass(MOMENT);
 
         assertThat(revoked).isCompletedWithValue(1);
         assertThat(wasSure).isCompletedWithValue(false);
-        assertThat(held.lost()).isDone();
         assertThat(kept.isSurelyMine()).isTrue();
     }
 
@@ -135,8 +137,9 @@ class LocksTest {
             var unused = other.counter("n").addAndGetAsync(1);
             machines.pass(Duration.ofMillis(2));
         }
+        machines.await("the loss", () -> !held.isSurelyMine());
+        held.close();
         assertThat(machines.get(revoked)).isEqualTo(1);
-        assertThat(held.isSurelyMine()).isFalse();
     }
 
     @Test

@@ -48,6 +48,9 @@ final class Machines {
     /** The highest feature level of the nodes that start from now on. */
     int newestFeatures = Levels.NEWEST;
 
+    /** Whether these nodes measure leases; those of 0.3.0 do not. */
+    boolean measuresLeases = true;
+
     Machines(long seed) {
         this.random = new SplittableRandom(seed);
         for (String id : List.of("n1", "n2", "n3")) {
@@ -117,6 +120,7 @@ final class Machines {
         private long pausedUntil = Long.MIN_VALUE;
         private long suspendedNanos;
         private CoordinationState state = new CoordinationState();
+        private FillableDisk disk = new FillableDisk();
         private @Nullable Lifetime process;
         private @Nullable RaftNode node;
         private @Nullable Transport transport;
@@ -150,15 +154,16 @@ final class Machines {
             LocalClock clock = new LocalClock(
                     time, time.now(), random.nextLong() >> 8, rate, () -> suspendedNanos - before, () -> skewMillis);
             transport = network.transport(NodeId.of(id));
-            state = new CoordinationState();
             loops = new VirtualLoops(time, begun, clock, random.split(), JITTER_NANOS);
+            state = measuresLeases ? new CoordinationState(loops.open("clock")::nanoTime) : new CoordinationState();
+            disk = new FillableDisk();
             node = RaftNode.builder()
                     .id(NodeId.of(id))
                     .members("n1=memory:n1", "n2=memory:n2", "n3=memory:n3")
                     .config(CONFIG)
                     .newestFeatures(newestFeatures)
                     .stateMachine(state)
-                    .log(log)
+                    .log(disk.under(log))
                     .snapshots(snapshots)
                     .transport(transport)
                     .loops(loops)
@@ -206,6 +211,16 @@ final class Machines {
 
         void stepWallClock(long millis) {
             skewMillis += millis;
+        }
+
+        /** The log takes no writes for this time, or until the process restarts. */
+        void fillDisk(Duration duration) {
+            disk.fill();
+            later(duration, disk::makeRoom);
+        }
+
+        void makeRoom() {
+            disk.makeRoom();
         }
 
         void cut(Duration duration) {

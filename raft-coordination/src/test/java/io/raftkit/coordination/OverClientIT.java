@@ -52,6 +52,25 @@ class OverClientIT {
         }
     }
 
+    /** The servers have only the state machine, and no {@link Coordination}. */
+    @Test
+    @Tag("full")
+    void leaseEndsAlthoughOnlyShortProcessesUseIt() throws InterruptedException {
+        try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine);
+                ClientPort port = ClientPort.open(cluster.leader(), "127.0.0.1:" + LoopbackPorts.next());
+                RaftClient client = RaftClient.connect("n1=127.0.0.1:" + port.port())) {
+            for (int turn = 0; turn < 2; turn++) {
+                Eventually.holds("the job runs", Duration.ofSeconds(45), () -> {
+                    try (Coordination process = Coordination.on(client)) {
+                        return process.leases()
+                                .tryAcquire("job", Duration.ofSeconds(2), Duration.ZERO)
+                                .isPresent();
+                    }
+                });
+            }
+        }
+    }
+
     /** Its requests would time out only after an hour. */
     @Test
     void clientThatMayOnlyReadGetsValuesWithALifetime() {

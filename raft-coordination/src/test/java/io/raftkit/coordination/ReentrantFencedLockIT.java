@@ -2,10 +2,12 @@ package io.raftkit.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkit.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -56,15 +58,25 @@ class ReentrantFencedLockIT {
         assertThat(lock.tryLock()).isTrue();
         assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
         long token = lock.held().token();
-        assertThat(coordination.locks().revoke("lock/a", LONG)).isEqualTo(1);
+        CompletableFuture<Integer> revoked = coordination.locks().revokeAsync("lock/a", LONG);
+        assertThat(lock.held().lost()).succeedsWithin(LONG);
 
         assertThat(lock.held().isSurelyMine()).isFalse();
         assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
         assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
         assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
         assertThatThrownBy(lock::unlock).isExactlyInstanceOf(IllegalMonitorStateException.class);
+        assertThat(revoked).succeedsWithin(LONG).isEqualTo(1);
         assertThat(lock.tryLock()).isTrue();
         assertThat(lock.held().token()).isGreaterThan(token);
+    }
+
+    @Test
+    void timeoutBelowTheRoundTripGetsAFreeLock() throws InterruptedException {
+        long began = System.nanoTime();
+        boolean isAcquired = lock.tryLock(1, TimeUnit.NANOSECONDS);
+        assumeTrue(isAcquired || System.nanoTime() - began < TimeUnit.SECONDS.toNanos(1), "the node has stalled");
+        assertThat(isAcquired).isTrue();
     }
 
     @Test

@@ -1,0 +1,53 @@
+package io.raftkit.coordination;
+
+import io.raftkit.spi.RequestFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The future of a request for a permit, through all sessions in which it is sent. */
+final class Acquisition extends RequestFuture<Held> {
+    private final PermitRequest wanted;
+
+    // Guarded by this object.
+    private boolean isOverdue;
+    private @Nullable Runnable leaveQueue;
+
+    Acquisition(BooleanSupplier isOwnThread, PermitRequest wanted) {
+        super(isOwnThread);
+        this.wanted = wanted;
+    }
+
+    PermitRequest wanted() {
+        return wanted;
+    }
+
+    /** Notes that the cluster has queued the request, and how to end that. */
+    void queued(Runnable leave) {
+        synchronized (this) {
+            leaveQueue = leave;
+            if (!isOverdue) {
+                return;
+            }
+        }
+        leave.run();
+    }
+
+    synchronized boolean wasQueued() {
+        return leaveQueue != null;
+    }
+
+    /**
+     * Stops waiting for other holders. Unlike {@code cancel}, this takes a permit that the cluster grants before the
+     * request has left the queue. Otherwise this future fails with {@code TimeoutException}.
+     */
+    void stopWaiting() {
+        Runnable leave;
+        synchronized (this) {
+            isOverdue = true;
+            leave = leaveQueue;
+        }
+        if (leave != null && !isDone()) {
+            leave.run();
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package io.raftkit.coordination;
+
+import io.raftkit.Consistency;
+import io.raftkit.RaftAccess;
+import io.raftkit.Session;
+import io.raftkit.error.NotLeaderException;
+import io.raftkit.error.OverloadedException;
+import io.raftkit.error.ResultTooLongException;
+import io.raftkit.error.UnreachableException;
+import io.raftkit.model.Applied;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.SessionLink;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells a session of its grants and revocations, and notices if they no longer arrive.
+ *
+ * <p>An open session does not prove that they do. A node with a full disk or a hung state machine still forwards
+ * renewals to the leader, but applies nothing, and so has no events. So a session with claims also reads them three
+ * times per timeout. If all reads of a whole timeout fail, it is <em>deaf</em> until one succeeds: it gives up its
+ * claims, and its requests for permits wait here instead of in the cluster's queues.
+ */
+final class GrantWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(GrantWatch.class);
+    private static final int READS_PER_TIMEOUT = 3;
+
+    /** The first and the last of so many reads are a timeout apart, so a shorter outage cannot fail them all. */
+    private static final int MAX_UNANSWERED = READS_PER_TIMEOUT + 1;
+
+    private static final Duration INTERVAL_WHILE_DEAF = Duration.ofSeconds(1);
+    private static final String DEAF = "this process cannot read the state of the cluster, so it would miss grants and"
+            + " revocations. Check the health of its node, or of its client's servers";
+
+    private final RaftAccess access;
+    private final SessionLink link;
+    private final Session session;
+    private final Connection connection;
+    private final Duration interval;
+    private final Bytes query;
+    private final EventSubscription events;
+
+    // Guarded by this object.
+    private final Deque<CompletableFuture<Applied>> latestReads = new ArrayDeque<>();
+    private final Map<Acquisition, Runnable> deferred = new LinkedHashMap<>();
+    private int unanswered;
+    private boolean isDeaf;
+    private boolean isScheduled;
+    private boolean isClosed;
+
+    /** The failures of {@link #events} up to the latest answer. */
+    private long knownFailures;
+
+    GrantWatch(RaftAccess access, Session session, Duration sessionTimeout, Connection connection) {
+        this.access = access;
+        this.link = access.sessions();
+        this.session = session;
+        this.connection = connection;
+        this.interval = sessionTimeout.dividedBy(READS_PER_TIMEOUT);
+        this.query = Messages.queryGrants(session.id());
+        this.events = new EventSubscription(access, query, this::takeState, this::takeEvent);
+    }
+
+    void begin() {
+        events.follow(session.id());
+    }
+
+    private void takeEvent(Bytes event) {
+        if (event.at(0) == Messages.GRANTED && event.longAt(1) == session.id()) {
+            connection.granted(event.longAt(1 + Long.BYTES), event.longAt(1 + 2 * Long.BYTES));
+        } else if (event.at(0) == Messages.REVOKED && event.longAt(1) == session.id()) {
+            connection.revoked(event.longAt(1 + Long.BYTES), event.longAt(1 + 2 * Long.BYTES));
+        }
+    }
+
+    private void takeState(Bytes state) {
+        for (int at = 0; at < state.length(); at += 2 * Long.BYTES) {
+            long token = state.longAt(at + Long.BYTES);
+            if (token < 0) {
+                connection.revoked(state.longAt(at), -token);
+            } else {
+                connection.granted(state.longAt(at), token);
+            }
+        }
+    }
+
+    /** Reads periodically, until the session has no claims and is not deaf. */
+    synchronized void keepReading() {
+        if (!isScheduled) {
+            isScheduled = true;
+            link.schedule(isDeaf ? INTERVAL_WHILE_DEAF : interval, () -> link.executeApart(this::check));
+        }
+    }
+
+    private void check() {
+        boolean givesUp;
+        synchronized (this) {
+            isScheduled = false;
+            // A caller that polls with a short timeout has no claim at most moments, so a failed read is followed up.
+            if (isClosed || (!isDeaf && unanswered == 0 && !connection.hasClaims())) {
+                return;
+            }
+            givesUp = unanswered++ >= MAX_UNANSWERED;
+            if (givesUp && !isDeaf) {
+                isDeaf = true;
+                LOG.warn("session {} gives up its locks and leaves their queues: {}", session.id(), DEAF);
+            }
+            keepReading();
+        }
+        if (givesUp) {
+            connection.giveUpClaims(DEAF);
+        }
+        read();
+    }
+
+    private void read() {
+        CompletableFuture<Applied> read = access.read(query, Consistency.LINEARIZABLE);
+        CompletableFuture<Applied> oldest;
+        synchronized (this) {
+            latestReads.addLast(read);
+            oldest = latestReads.size() > MAX_UNANSWERED ? latestReads.removeFirst() : null;
+        }
+        if (oldest != null) {
+            oldest.cancel(false);
+        }
+        var unused = read.whenComplete((answer, failure) -> {
+            if (failure == null) {
+                answered();
+                EventSubscription.tell(() -> takeState(answer.result()));
+            } else if (Failures.cause(failure) instanceof ResultTooLongException) {
+                answered();
+            } else {
+                failed(Failures.cause(failure), connection.isSure());
+            }
+        });
+    }
+
+    private void answered() {
+        synchronized (this) {
+            unanswered = 0;
+            knownFailures = events.failures();
+            if (isDeaf) {
+                LOG.info("session {} can read the state of the cluster again, and takes locks", session.id());
+            }
+        }
+        sendDeferred();
+    }
+
+    /** A server that is only busy still has events. A session that reaches no leader is not renewed either. */
+    private synchronized void failed(Throwable cause, boolean isSessionSure) {
+        boolean isBusy = cause instanceof OverloadedException && events.failures() == knownFailures;
+        if (isBusy || (cause instanceof NotLeaderException && !isSessionSure)) {
+            unanswered = 0;
+        }
+    }
+
+    /** Sends a request as soon as the session is not deaf. One that does not wait fails after the usual time-out. */
+    void whenHearing(Acquisition request, Runnable send) {
+        boolean isDeferred;
+        boolean isTooMany;
+        synchronized (this) {
+            isDeferred = isDeaf;
+            if (isDeferred) {
+                deferred.put(request, send);
+            }
+            isTooMany = deferred.size() > PermitTable.MAX_PER_SESSION;
+        }
+        if (!isDeferred) {
+            send.run();
+            return;
+        }
+        var unused = request.whenComplete((held, failure) -> forget(request));
+        if (isTooMany) {
+            request.completeExceptionally(Connection.tooManyClaims());
+        } else if (!request.wanted().waits()) {
+            link.schedule(link.requestTimeout(), () -> link.executeApart(() -> refuse(request)));
+        }
+    }
+
+    private void refuse(Acquisition request) {
+        if (forget(request)) {
+            request.completeExceptionally(new UnreachableException(
+                    "could not acquire " + request.wanted().name() + ": " + DEAF));
+        }
+    }
+
+    private synchronized boolean forget(Acquisition request) {
+        return deferred.remove(request) != null;
+    }
+
+    synchronized List<Acquisition> deferred() {
+        return List.copyOf(deferred.keySet());
+    }
+
+    private void sendDeferred() {
+        for (Runnable send = nextDeferred(); send != null; send = nextDeferred()) {
+            send.run();
+        }
+    }
+
+    /** New requests are deferred until the last one is sent, so that they do not overtake it. */
+    private synchronized @Nullable Runnable nextDeferred() {
+        isDeaf = !deferred.isEmpty();
+        return isDeaf ? deferred.remove(deferred.keySet().iterator().next()) : null;
+    }
+
+    /** The session has ended. It refuses the deferred requests, which then go to the next one. */
+    void close() {
+        synchronized (this) {
+            isClosed = true;
+        }
+        events.close();
+        sendDeferred();
+    }
+}
