@@ -1,5 +1,6 @@
 package io.raftkit.coordination;
 
+import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import java.io.ByteArrayOutputStream;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -102,16 +104,35 @@ public final class CoordinationSimulation implements LongConsumer {
             var unused = coordination.closeAsync();
         }
 
-        /** A follower renews its session but applies nothing. It keeps no claims, and later takes turns again. */
+        /**
+         * A follower renews its sessions but applies nothing. One with a short timeout gives up the lock that it is
+         * granted meanwhile. One with a long timeout gets its lock afterwards, although a snapshot replaces the event.
+         */
         private void passOverAFullDisk() {
             Machines.Machine sick = machines.follower();
-            List<Machines.Machine> others =
-                    machines.all.stream().filter(each -> each != sick).toList();
+            RaftNode node =
+                    machines.all.get(sick == machines.all.get(0) ? 1 : 0).node();
+            Coordination healthy = Coordination.on(node, OUTAGE);
+            Coordination hasty = Coordination.on(sick.node(), TIMEOUT);
+            Coordination patient = Coordination.on(sick.node(), OUTAGE);
+            List<Held> held = List.of(
+                    machines.get(healthy.lock("a/kept").acquireAsync()),
+                    machines.get(healthy.lock("b/kept").acquireAsync()));
+            List<Acquisition> waiting = List.of(
+                    hasty.lock("a/kept").request(true), patient.lock("b/kept").request(true));
+            await("the queues", () -> waiting.stream().allMatch(Acquisition::wasQueued));
+
             sick.fillDisk(OUTAGE);
-            machines.pass(TIMEOUT.multipliedBy(2));
-            awaitTurns(others);
+            await(
+                    "the lag",
+                    () -> node.status().lastApplied() > sick.node().status().lastApplied() + 30);
+            held.forEach(Held::close);
+            await(
+                    "the lock of a process with a full disk",
+                    healthy.lock("a/kept").acquireAsync().thenAccept(Held::close)::isDone);
             sick.makeRoom();
-            awaitTurns(machines.all);
+            await("its locks after the disk has room", () -> waiting.stream().allMatch(Acquisition::isDone));
+            List.of(healthy, hasty, patient).forEach(each -> machines.get(each.closeAsync()));
         }
 
         private void check() {
@@ -128,11 +149,17 @@ public final class CoordinationSimulation implements LongConsumer {
 
         private void awaitTurns(List<Machines.Machine> of) {
             Map<String, Integer> before = Map.copyOf(turns);
+            await(
+                    "turns of every application",
+                    () -> of.stream()
+                            .allMatch(each -> turns.getOrDefault(each.id, 0) > before.getOrDefault(each.id, 0) + 2));
+        }
+
+        private void await(String what, BooleanSupplier condition) {
             try {
-                machines.await("turns of every application", () -> {
+                machines.await(what, () -> {
                     check();
-                    return of.stream()
-                            .allMatch(each -> turns.getOrDefault(each.id, 0) > before.getOrDefault(each.id, 0) + 2);
+                    return condition.getAsBoolean();
                 });
             } catch (AssertionError e) {
                 violated("Liveness", String.valueOf(e.getMessage()));
