@@ -2,6 +2,8 @@ package io.raftkit;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.StateMachineException;
+import io.raftkit.machines.AbsentPart;
+import io.raftkit.machines.AbsentParts;
 import io.raftkit.machines.Address;
 import io.raftkit.machines.Blocks;
 import io.raftkit.machines.Names;
@@ -19,12 +21,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Set;
 
 /**
  * Several state machines in one log, under names. Each has its own commands, queries, events and part of the snapshots,
@@ -49,9 +51,15 @@ import org.slf4j.LoggerFactory;
  * commands for it fail with {@link InvalidRequestException}, on all servers alike, and it is not notified of ended
  * sessions.
  *
- * <p><b>To remove one</b>, first release a version of the application that no longer uses it. Its state is then
- * dropped, and its commands in the log have no effect. Do not use its name again. If only the first is left, keep it
- * inside {@link #of}: otherwise a node stops at the shared snapshot, or at a command with a name.
+ * <p><b>To remove one</b>, first release a version of the application that no longer uses it. Then replace it by {@link
+ * #removed}, which drops its state. Do not use its name again. If only the first is left, keep it inside {@link #of}:
+ * otherwise a node stops at the shared snapshot, or at a command with a name.
+ *
+ * <p><b>One that is only left out is not removed.</b> The node refuses its requests and reports a risk. It keeps the
+ * state, and up to 16 MiB of missed commands and ended sessions, on the heap and in its snapshots. A node that has the
+ * state machine, with the same {@code since} as before, applies those when it restores such a snapshot; it stops if some
+ * were not kept. Their events are not published, and sessions still have a refusal as their result. Sessions that end
+ * before the first command or snapshot with its name are not kept.
  *
  * <p><b>Renaming and reordering are not possible.</b> A node stops at a snapshot whose first state machine is not its
  * own first, or that has an unknown one in place of one without an application version, unless you call {@link
@@ -60,8 +68,8 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The log records neither names nor their order, and a snapshot does so only once a second state machine is in
  *       use. With another order, a node replays commands without a name into the wrong state machine. With a new name,
- *       it skips the commands for the old one.
- *   <li>A renamed state machine that has an application version looks like a removal and an addition: it begins empty.
+ *       it begins empty, and reports the old one as absent.
+ *   <li>A renamed state machine that has an application version looks like an addition: it begins empty.
  * </ul>
  *
  * <p><b>A wrapper</b> around this object should implement {@link StateMachine#wrappedStateMachines}. Otherwise its node
@@ -77,11 +85,11 @@ import org.slf4j.LoggerFactory;
  * state; a wrapper needs {@code wrappedStateMachines} for that.
  */
 public final class StateMachines implements StateMachine {
-    private static final Logger LOG = LoggerFactory.getLogger(StateMachines.class);
-
     private final Address first;
     private final Map<Address, Part> parts;
     private final boolean isRestoredByName;
+    private final Set<Address> removed;
+    private final AbsentParts absent;
 
     /**
      * Whether a second state machine is in use. Until then, snapshots hold only the first, which members that do not
@@ -89,10 +97,18 @@ public final class StateMachines implements StateMachine {
      */
     private boolean isShared;
 
-    private StateMachines(Address first, Map<Address, Part> parts, boolean isRestoredByName) {
+    private StateMachines(Address first, Map<Address, Part> parts, boolean isRestoredByName, Set<Address> removed) {
+        for (Address address : parts.keySet()) {
+            if (removed.contains(address) || address.equals(AbsentParts.MISSED)) {
+                throw new IllegalArgumentException(
+                        "the name " + address.name() + " is removed or reserved: give the state machine another one");
+            }
+        }
         this.first = first;
         this.parts = parts;
         this.isRestoredByName = isRestoredByName;
+        this.removed = removed;
+        this.absent = new AbsentParts(address -> isRestoredByName || removed.contains(address));
     }
 
     /**
@@ -102,7 +118,7 @@ public final class StateMachines implements StateMachine {
      */
     public static StateMachines of(String name, StateMachine machine) {
         Address first = Address.of(name);
-        return new StateMachines(first, Map.of(first, Part.first(first, onHeap(machine))), false);
+        return new StateMachines(first, Map.of(first, Part.first(first, onHeap(machine))), false, Set.of());
     }
 
     private static StateMachine onHeap(StateMachine machine) {
@@ -130,18 +146,28 @@ public final class StateMachines implements StateMachine {
         if (more.put(address, Part.further(address, onHeap(machine), since)) != null) {
             throw new IllegalArgumentException("there are two state machines with the name " + name);
         }
-        return new StateMachines(first, more, isRestoredByName);
+        return new StateMachines(first, more, isRestoredByName, removed);
+    }
+
+    /**
+     * Declares that a state machine is gone for good. Its state is dropped, and its commands in the log have no effect.
+     * Once the node has taken a snapshot, an earlier version of the application finds that state machine empty.
+     */
+    public StateMachines removed(String name) {
+        Set<Address> more = new HashSet<>(removed);
+        more.add(Address.of(name));
+        return new StateMachines(first, parts, isRestoredByName, more);
     }
 
     /**
      * Accepts a shared snapshot with other names or another order, as 0.2.0 did. Each state machine gets the state
-     * under its name, if there is one; states under other names are dropped.
+     * under its name, if there is one, even if that has missed entries. All other names count as {@link #removed}.
      *
      * <p>Another one may become the first only if all requests use names, and no member still has a snapshot from
      * before a second state machine was in use: such a snapshot has no name, and goes to the first.
      */
     public StateMachines restoredByName() {
-        return new StateMachines(first, parts, true);
+        return new StateMachines(first, parts, true, removed);
     }
 
     @Override
@@ -168,12 +194,19 @@ public final class StateMachines implements StateMachine {
             return unnamed.toChange().apply(unnamed.contextOf(context), command);
         }
         Part part = parts.get(address);
+        if (part == null) {
+            absent.missCommand(context, address, command);
+        }
         if (part == null || !part.isInForce(context)) {
             // The text must not depend on whether this server knows the name: sessions store it.
             return Address.refused(address.missing());
         }
+        return Address.applied(applyTo(part, context, address.contentOf(command)));
+    }
+
+    private Bytes applyTo(Part part, ApplyContext context, Bytes content) {
         isShared |= !part.isFirst();
-        return Address.applied(part.toChange().apply(part.contextOf(context), address.contentOf(command)));
+        return part.toChange().apply(part.contextOf(context), content);
     }
 
     /** The node has done that when the level began, unless a wrapper hides this object from it. */
@@ -207,18 +240,21 @@ public final class StateMachines implements StateMachine {
     @Override
     public void sessionEnded(ApplyContext context, long session) {
         resetPartsNotInForce(context);
+        parts.values().forEach(part -> notifyOfEnd(part, context, session));
+        absent.missSessionEnd(context);
+    }
+
+    private void notifyOfEnd(Part part, ApplyContext context, long session) {
         boolean isRevised = context.features() >= Levels.REVISED_RULES;
-        for (Part part : parts.values()) {
-            if (part.isFirst() || (isRevised ? part.isInForce(context) : isShared)) {
-                isShared |= !part.isFirst();
-                part.toChange().sessionEnded(part.contextOf(context), session);
-            }
+        if (part.isFirst() || (isRevised ? part.isInForce(context) : isShared)) {
+            isShared |= !part.isFirst();
+            part.toChange().sessionEnded(part.contextOf(context), session);
         }
     }
 
     @Override
     public List<?> wrappedStateMachines() {
-        return new Parts(parts.values(), () -> isShared |= parts.size() > 1);
+        return new Parts(parts.values(), () -> isShared |= parts.size() > 1, absent);
     }
 
     @Override
@@ -237,7 +273,7 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public Capture capture() {
-        if (!isShared) {
+        if (!isShared && absent.isEmpty()) {
             return part(first).machine().capture();
         }
         Map<Address, Capture> captures = new LinkedHashMap<>();
@@ -255,6 +291,7 @@ public final class StateMachines implements StateMachine {
         try {
             parts.forEach(
                     (address, part) -> captures.put(address, part.machine().capture()));
+            captures.putAll(absent.capture(isShared));
         } catch (RuntimeException | Error e) {
             all.close();
             throw e;
@@ -282,6 +319,7 @@ public final class StateMachines implements StateMachine {
         Bytes mark = Bytes.wrap(buffered.readNBytes(Long.BYTES));
         isShared = mark.length() == Long.BYTES && mark.longAt(0) == Address.MARK;
         Map<Address, Part> lacking = new LinkedHashMap<>(parts);
+        absent.clear();
         if (isShared) {
             restoreShared(new DataInputStream(buffered), lacking);
         } else {
@@ -292,11 +330,39 @@ public final class StateMachines implements StateMachine {
         for (Part part : lacking.values()) {
             part.reset();
         }
+        parts.values().forEach(this::catchUp);
+        absent.restored();
+    }
+
+    /** Applies the entries that a state machine has missed, if the writer of the snapshot lacked it. */
+    private void catchUp(Part part) {
+        AbsentPart carried = absent.take(part.address());
+        if (carried == null) {
+            return;
+        }
+        if (carried.firstLost() != 0 && !isRestoredByName) {
+            throw new StateMachineException("the snapshot is of a server without the state machine "
+                    + part.address().name() + ", whose state lacks the entries from " + carried.firstLost()
+                    + " on: replace this member, and each one that has run without it. If all have, restore a backup,"
+                    + " or accept the loss with StateMachines.restoredByName()");
+        }
+        for (AbsentPart.Missed entry : carried.missed()) {
+            ApplyContext context = entry.context();
+            Bytes command = entry.command();
+            if (context.features() >= Levels.REVISED_RULES) {
+                part.resetUnlessInForce(context.applicationVersion());
+            }
+            if (command == null) {
+                notifyOfEnd(part, context, context.session());
+            } else if (part.isInForce(context)) {
+                applyTo(part, context, command);
+            }
+        }
     }
 
     /** Restores the state machines that a snapshot has, and removes them from {@code lacking}. */
     private void restoreShared(DataInputStream source, Map<Address, Part> lacking) throws IOException {
-        List<String> dropped = new ArrayList<>();
+        List<String> unknown = new ArrayList<>();
         int count = source.readInt();
         for (int i = 0; i < count; i++) {
             Blocks.skipEmpty(source); // a name begins with its length, which is not 0
@@ -307,29 +373,34 @@ public final class StateMachines implements StateMachine {
                         + first.name() + " on this server: the first must keep its name and stay the first."
                         + " If all requests use names, StateMachines.restoredByName() accepts this snapshot");
             }
-            Part part = lacking.remove(Address.of(name));
+            Address address = Address.of(name);
+            Part part = lacking.remove(address);
             InputStream state = new Blocks.Input(source);
-            if (part == null) {
-                dropped.add(name);
+            if (part != null) {
+                absent.restore(part, new BufferedInputStream(state));
+            } else if (address.equals(AbsentParts.MISSED)) {
+                isShared = absent.restoreMissed(new DataInputStream(state));
             } else {
-                part.toChange().restore(new BufferedInputStream(state));
+                if (!absent.knows(address)) {
+                    unknown.add(name);
+                }
+                absent.keep(address, state);
             }
             state.transferTo(OutputStream.nullOutputStream());
         }
         source.transferTo(OutputStream.nullOutputStream()); // the store verifies its checksum at the last byte
-        dropped.forEach(name -> drop(name, lacking));
+        unknown.forEach(name -> requireNotRenamed(name, lacking));
     }
 
     /** A state machine that claims to be as old as the cluster, but is not in the snapshot, was probably renamed. */
-    private void drop(String name, Map<Address, Part> lacking) {
+    private static void requireNotRenamed(String name, Map<Address, Part> lacking) {
         for (Part part : lacking.values()) {
-            if (part.since() == 0 && !isRestoredByName) {
+            if (part.since() == 0) {
                 throw new StateMachineException("the snapshot has a state machine " + name + ", and this server has "
                         + part.address().name() + " instead: a state machine must keep its name. To replace one, add"
                         + " the new one with the application version that introduces it, or drop the old state with"
-                        + " StateMachines.restoredByName()");
+                        + " StateMachines.restoredByName() or removed(name)");
             }
         }
-        LOG.warn("the snapshot has a state machine {}, which this version does not have: its state is dropped", name);
     }
 }

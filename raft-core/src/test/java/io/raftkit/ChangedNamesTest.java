@@ -9,6 +9,10 @@ import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.JsonCodec;
+import io.raftkit.typed.Protocol;
+import io.raftkit.typed.TypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -16,6 +20,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes whose state machines lack names, or have other ones than the log and the snapshots. */
 class ChangedNamesTest {
@@ -183,6 +189,78 @@ class ChangedNamesTest {
         restart("n1", StateMachines.of("a", new Text()));
         restart("n2", StateMachines.of("a", new Text()));
         assertAllHave("x");
+    }
+
+    private void snapshotAndRestart(String id, StateMachine machine) {
+        write(cluster.node(id), "");
+        cluster.get(cluster.node(id).snapshot());
+        restart(id, machine);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "false, 2", "true, 3"})
+    void anAbsentStateMachineReturnsWithItsStateAndTheCommandsThatItHasMissed(boolean hasSnapshot, int level) {
+        features = level;
+        startAll(() -> named("a", "b", 0));
+        write(machine("n2", "b"), "1");
+        if (hasSnapshot) {
+            cluster.get(cluster.node("n1").snapshot());
+        }
+        restart("n1", StateMachines.of("a", new Text()));
+        write(machine("n2", "b"), "2");
+        snapshotAndRestart("n1", StateMachines.of("a", new Text()));
+        write(machine("n2", "b"), "3");
+        assertThat(cluster.node("n1").risks().toString()).contains("lacks the state machine b", "removed(name)");
+
+        snapshotAndRestart("n1", named("a", "b", 0));
+        assertThat(read(machine("n1", "b"))).isEqualTo("123");
+        assertThat(cluster.node("n1").risks().toString()).doesNotContain("lacks the state machine");
+        snapshotAndRestart("n1", named("a", "b", 0));
+        assertThat(read(machine("n1", "b"))).isEqualTo("123");
+    }
+
+    record Note(String text) {}
+
+    private static StateMachines withTyped() {
+        Text text = new Text();
+        TypedStateMachine<Note, String, String> notes = new TypedStateMachine<>() {
+            @Override
+            public String apply(StateMachine.ApplyContext context, Note note) {
+                return text.apply(context, Bytes.utf8(note.text())).toUtf8();
+            }
+
+            @Override
+            public String query(String query) {
+                return text.text();
+            }
+
+            @Override
+            public StateMachine.Capture capture() {
+                return text.capture();
+            }
+
+            @Override
+            public void restore(InputStream source) throws IOException {
+                text.restore(source);
+            }
+        };
+        var protocol = new Protocol<>(JsonCodec.of(Note.class), Codec.TEXT, Codec.TEXT);
+        return StateMachines.of("a", new Text()).and("b", protocol.stateMachine(notes));
+    }
+
+    @Test
+    void aTypedStateMachineReturnsAfterAllMembersHaveRunWithoutIt() {
+        features = Levels.NEWEST;
+        startAll(ChangedNamesTest::withTyped);
+        write(machine("n1", "b"), "{\"text\":\"1\"}");
+        cluster.get(cluster.node("n1").snapshot());
+        write(machine("n1", "b"), "{\"text\":\"2\"}");
+
+        IDS.forEach(id -> restart(id, StateMachines.of("a", new Text())));
+        IDS.forEach(id -> snapshotAndRestart(id, withTyped()));
+
+        write(machine("n1", "b"), "{\"text\":\"3\"}");
+        IDS.forEach(id -> assertThat(read(machine(id, "b"))).endsWith("123"));
     }
 
     @Test

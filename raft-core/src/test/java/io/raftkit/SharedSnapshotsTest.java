@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.fixtures.Text;
+import io.raftkit.machines.AbsentParts;
 import io.raftkit.machines.Address;
+import io.raftkit.machines.Names;
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -14,6 +17,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -157,6 +162,65 @@ class SharedSnapshotsTest {
         write(all, "c", "stale");
         all.restore(ofFirst);
         assertThat(read(all, "a", "b", "c")).containsExactly("one", "", "");
+    }
+
+    private static StateMachines restored(StateMachines target, StateMachine source) throws IOException {
+        target.restore(snapshot(source));
+        return target;
+    }
+
+    @Test
+    void onlyAStateMachineThatIsDeclaredRemovedIsDropped() throws IOException {
+        StateMachines all = three(Text::new);
+        write(all, "b", "two");
+        write(all, "c", LARGE);
+        StateMachines lacking = restored(StateMachines.of("a", new Text()), all);
+        write(lacking, "b", "missed");
+        StateMachines removing = restored(StateMachines.of("a", new Text()).removed("b"), lacking);
+        write(removing, "b", "skipped");
+
+        assertThat(read(restored(three(Text::new), removing), "b", "c")).containsExactly("", LARGE);
+        assertThatThrownBy(() -> all.removed("b")).hasMessageContaining("b is removed");
+    }
+
+    @Test
+    void aStateMachineThatHasMissedTooMuchReturnsOnlyIfTheLossIsAccepted() throws IOException {
+        StateMachines lacking = StateMachines.of("a", new Text());
+        List.of("kept", "x".repeat(16 << 20), "after the gap").forEach(text -> write(lacking, "b", text));
+        StateMachines restarted = restored(StateMachines.of("a", new Text()), lacking);
+
+        assertThatThrownBy(() -> restored(three(Text::new), restarted))
+                .hasMessageContainingAll("without the state machine b", "restoredByName()");
+        assertThat(read(restored(three(Text::new).restoredByName(), restarted), "b"))
+                .containsExactly("kept");
+    }
+
+    @Test
+    void commandsThatNoMemberHasAppliedStayWithoutEffect() throws IOException {
+        StateMachines lacking = StateMachines.of("a", new Text());
+        write(lacking, "b", "too early");
+        lacking.apply(new ApplyContext(1, 1, 1), Names.PROBE);
+        write(lacking, AbsentParts.MISSED.name(), "reserved");
+
+        StateMachines both = restored(StateMachines.of("a", new Text()).and("b", new Text(), 2), lacking);
+        assertThat(read(both, "b")).containsExactly("");
+        assertThat(snapshot(both)).isEmpty();
+    }
+
+    @Test
+    void aCarriedStateIsRestoredUnderTheVersionThatWroteIt() throws IOException {
+        StateMachines all = three(() -> new Text() {
+            @Override
+            public void restore(InputStream source) {
+                replace("v" + Objects.requireNonNull(SnapshotScope.current()).versionInForce());
+            }
+        });
+        write(all, "b", "two");
+        StateMachines lacking =
+                new SnapshotScope(1, 2, Map.of()).run(() -> restored(StateMachines.of("a", new Text()), all));
+
+        new SnapshotScope(2, 2, Map.of()).run(() -> restored(all, lacking));
+        assertThat(read(all, "a", "b")).containsExactly("v2", "v1");
     }
 
     @Test

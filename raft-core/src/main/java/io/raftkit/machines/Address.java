@@ -82,6 +82,12 @@ public record Address(Bytes header) {
         return header.slice(NAME).toUtf8();
     }
 
+    /** Whether a state machine can have this address. One in a command may be any bytes. */
+    boolean isValid() {
+        byte[] name = Bytes.utf8(name()).toByteArray();
+        return name.length > 0 && headerOf(name).equals(header);
+    }
+
     /** The reason to refuse a command for an unknown state machine, or one that is not in force. */
     public String missing() {
         return "not all members have the state machine " + name();

@@ -6,15 +6,18 @@ import io.raftkit.spi.StateMachine;
 import java.util.AbstractList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
 public final class Parts extends AbstractList<StateMachine> implements RiskSource {
     private final List<Part> parts;
     private final Runnable share;
+    private final RiskSource absent;
 
-    public Parts(Collection<Part> parts, Runnable share) {
+    public Parts(Collection<Part> parts, Runnable share, RiskSource absent) {
         this.parts = List.copyOf(parts);
         this.share = share;
+        this.absent = absent;
     }
 
     /** Lets later captures contain all parts, and returns the application version in which all are in force. */
@@ -49,6 +52,8 @@ public final class Parts extends AbstractList<StateMachine> implements RiskSourc
 
     @Override
     public List<Risk> risks() {
-        return parts.stream().flatMap(part -> part.risks().stream()).toList();
+        return Stream.concat(parts.stream(), Stream.of(absent))
+                .flatMap(part -> part.risks().stream())
+                .toList();
     }
 }

@@ -51,7 +51,10 @@ final class VersionCheck {
         int inUse = configuration.levels().application();
         if (inUse > own) {
             lifecycle.fail(new InvalidRequestException("all members have declared version " + inUse
-                    + " of the application, and this node declares " + own + ": start it with the later version"));
+                    + " of the application, and this node declares " + own + ": start it with the later version."
+                    + " If that has only added a state machine, you can go back with applicationVersion(" + inUse
+                    + ") (in the Spring Boot starter: raftkit.coordination.settings.application-version=" + inUse
+                    + ")"));
         }
     }
 }

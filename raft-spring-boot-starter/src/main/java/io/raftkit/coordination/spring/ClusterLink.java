@@ -46,15 +46,21 @@ final class ClusterLink implements AutoCloseable {
      * Starts a node, without waiting for others. Coordination is always the first state machine, so the application can
      * add or remove its own and keep the directory.
      *
+     * @param isRemoved whether the user has declared that the cluster has no state of the application
      * @param settings completes the builder of the server
      */
     static ClusterLink start(
-            @Nullable StateMachine own, Consumer<RaftServerBuilder> settings, Duration sessionTimeout) {
+            @Nullable StateMachine own,
+            boolean isRemoved,
+            Consumer<RaftServerBuilder> settings,
+            Duration sessionTimeout) {
         try {
             RaftServerBuilder server = RaftServer.builder().settingNames(NodeProperties::nameOf);
             StateMachines machines = StateMachines.of("coordination", Coordination.stateMachine());
             if (own != null) {
                 machines = machines.and(APPLICATION, own, APPLICATION_SINCE);
+            } else if (isRemoved) {
+                machines = machines.removed(APPLICATION);
             }
             if (own != null && !(own instanceof ReplicatedBean.Vacancy)) {
                 server.node(node -> node.applicationVersion(APPLICATION_SINCE));

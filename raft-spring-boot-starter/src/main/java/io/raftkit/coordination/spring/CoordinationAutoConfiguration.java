@@ -92,7 +92,8 @@ public final class CoordinationAutoConfiguration {
                         .orderedStream()
                         .forEach(customizer -> customizer.customize(server));
             };
-            return ClusterLink.start(ReplicatedBean.of(context, given), complete, given.sessionTimeout());
+            return ClusterLink.start(
+                    ReplicatedBean.of(context, given), !given.replicateBean(), complete, given.sessionTimeout());
         }
 
         @Bean(destroyMethod = "")

@@ -41,6 +41,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param leadership Name of a leadership for which this instance campaigns while the application runs.
  * @param readiness Whether the application refuses traffic while its node takes no part in the cluster.
  * @param replicateBean Whether the node replicates a StateMachine bean. Set it to false if your own node uses the bean.
+ *     False drops the state of a bean that was replicated before.
  * @param checkSpelling Whether an unknown property fails the start if it resembles a known one.
  * @param settings Any other setting of a RaftServer by its name, such as snapshot-entries.
  */

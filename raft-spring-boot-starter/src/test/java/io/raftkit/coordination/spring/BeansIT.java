@@ -26,6 +26,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -33,8 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** The beans of the starter, with a node and without one. */
@@ -46,6 +49,7 @@ class BeansIT {
     private static final Protocol<String, String, String> NOTES = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
 
     private final Applications applications = new Applications();
+    private final String ownAddress = address();
 
     @TempDir
     Path directory;
@@ -175,6 +179,49 @@ class BeansIT {
         var restarted = applications.start(Host.class, properties);
         assertThat(note(restarted, "b")).isEqualTo("ab");
         assertThat(restarted.getBean(Coordination.class).counter("runs").get()).isEqualTo(1);
+    }
+
+    private ConfigurableApplicationContext startAlone(Class<?> beans, String... more) {
+        Stream<String> usual =
+                Stream.of("id=n1", "members=n1=" + ownAddress, SHORT_LISTENING, "directory=" + directory);
+        return applications.start(beans, Stream.concat(usual, Stream.of(more)).toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, ab", "false, b"})
+    void instanceWithoutTheBeanDropsItsStateOnlyIfTold(boolean replicatesBean, String expected) {
+        try (var first = startAlone(Host.class)) {
+            note(first, "a");
+        }
+        try (var without =
+                startAlone(Plain.class, "settings.application-version=1", "replicate-bean=" + replicatesBean)) {
+            Coordination coordination = without.getBean(Coordination.class);
+            coordination.counter("runs").incrementAndGet();
+            coordination.server().node().snapshot().join();
+        }
+
+        assertThat(note(startAlone(Host.class), "b")).isEqualTo(expected);
+    }
+
+    @Test
+    void rollbackOfAnUnusedBeanNamesThePropertyWithWhichItWorks() throws InterruptedException {
+        try (var added = startAlone(Host.class)) {
+            Coordination coordination = added.getBean(Coordination.class);
+            await(() -> coordination
+                            .server()
+                            .node()
+                            .status()
+                            .configuration()
+                            .levels()
+                            .application()
+                    == 1);
+            coordination.counter("runs").incrementAndGet();
+        }
+
+        assertThatThrownBy(() -> startAlone(Plain.class))
+                .hasStackTraceContaining("raftkit.coordination.settings.application-version=1");
+        var back = startAlone(Plain.class, "settings.application-version=1");
+        assertThat(back.getBean(Coordination.class).counter("runs").get()).isEqualTo(1);
     }
 
     static class TwoBeans extends Host {
