@@ -108,6 +108,11 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
         return monitor.declaredVersion();
     }
 
+    /** Whether this node has caught up with a new version, and holds it until {@link #confirmVersion}. */
+    public boolean awaitsConfirmation() {
+        return monitor.awaitsConfirmation();
+    }
+
     /**
      * Lets a {@linkplain RaftNodeBuilder#holdVersion held} version come into force, which ends the way back. Works at any
      * member, and may be repeated. The future completes when the version is in force. It fails with {@code

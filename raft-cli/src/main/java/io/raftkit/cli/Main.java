@@ -11,6 +11,7 @@ import io.raftkit.cli.cluster.LeaderCommand;
 import io.raftkit.cli.cluster.LockCommand;
 import io.raftkit.cli.cluster.MemberCommand;
 import io.raftkit.cli.cluster.StatusCommand;
+import io.raftkit.cli.cluster.VersionCommand;
 import io.raftkit.cli.inspect.StorageCommand;
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.error.RaftException;
@@ -91,6 +92,7 @@ public final class Main {
         program.addSubcommand(new StatusCommand())
                 .addSubcommand(new MemberCommand())
                 .addSubcommand(new LeaderCommand())
+                .addSubcommand(new VersionCommand())
                 .addSubcommand(new CommandLine(new GroupCommand()).addSubcommand(new RestoreGroupsCommand()))
                 .addSubcommand(new DrainCommand())
                 .addSubcommand(new LockCommand())

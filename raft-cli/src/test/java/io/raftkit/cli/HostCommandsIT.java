@@ -11,6 +11,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.RaftServer;
+import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.testkit.contract.LoopbackPorts;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,6 +45,7 @@ class HostCommandsIT {
     private final List<String> clients = addresses().toList();
     private final Map<Integer, RaftServer> servers = new TreeMap<>();
     private String way = "--server";
+    private Map<String, String> settings = Map.of();
 
     private static Stream<String> addresses() {
         return Stream.generate(() -> "127.0.0.1:" + LoopbackPorts.next()).limit(HOSTS);
@@ -51,10 +53,11 @@ class HostCommandsIT {
 
     private void start(int... numbers) {
         for (int number : numbers) {
+            RaftServerBuilder builder = RaftServer.builder();
+            settings.forEach(builder::set);
             servers.put(
                     number,
-                    RaftServer.builder()
-                            .id("n" + number)
+                    builder.id("n" + number)
                             .members(IntStream.range(0, HOSTS)
                                     .mapToObj(i -> "n" + (i + 1) + members.get(i))
                                     .toArray(String[]::new))
@@ -125,6 +128,35 @@ class HostCommandsIT {
         RaftNode node = server(number).host().node(GroupId.of(group)).orElseThrow();
         return Counter.countIn(
                 Session.open(node).join().propose(Bytes.utf8("1")).join());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--server", "--client"})
+    void heldVersionIsConfirmedInTheGroupsWhoseMembersAllRunIt(String option) {
+        way = option;
+        start(1, 2);
+        create("alone", 1);
+        create("both", 1, 2);
+        add(1, "alone");
+        add(1, "both");
+        settings = Map.of("applicationVersion", "2", "holdVersion", "true");
+        server(1).close();
+        start(1);
+        await("n1 +2 +0 +waits for", "status", "--group", "alone");
+        await("n1 +2 +0 +waits for.*\\Rn2 +0 +0 +runs an older", "status", "--group", "both");
+        assertThat(fails(run("version", "confirm", 2, "--all-groups"))).contains("1 of 2 groups", "both: ", "[n2]");
+
+        server(2).close();
+        start(2, 3);
+        await("n2 +2 +0 +waits for", "status", "--group", "both");
+        succeeds(run("version", "confirm", 2, "--group", "both"));
+        create("new", 1, 2, 3);
+        await("application 2 of 2", "status", "--group", "new");
+        await("(?s)n3 +1 .*3 groups, none with trouble", "status");
+        assertThat(succeeds(run("version", "confirm", 2, "--all-groups"))).contains("3 of 3 groups on n1, n2, n3");
+
+        server(3).close();
+        assertThat(fails(run("version", "confirm", 2, "--all-groups"))).contains("only on n3");
     }
 
     @ParameterizedTest

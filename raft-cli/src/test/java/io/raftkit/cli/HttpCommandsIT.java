@@ -160,6 +160,43 @@ class HttpCommandsIT {
                         "b     leader    1     -          -");
     }
 
+    private void versions(String id, int runs, int declared, boolean isHeld) {
+        String view = "{'role': 'leader', 'version': '0.4.0', 'clusterId': null, 'applicationVersion': 1,"
+                + " 'supportedApplicationVersion': " + runs + ", 'declaredApplicationVersion': " + declared
+                + ", 'awaitsConfirmation': " + isHeld + "}";
+        answers.put("/ui/nodes/" + id, new Answer(200, view));
+    }
+
+    @Test
+    void statusNamesEachMemberThatHoldsAVersionBack() {
+        answers.put("/ui/nodes", new Answer(200, "{'nodes': ['a', 'b', 'c', 'd', 'e', 'f']}"));
+        versions("c", 1, 1, false);
+        assertThat(run("status").output()).doesNotContain("HOLDS BACK");
+        versions("b", 2, 2, false);
+        versions("d", 2, 1, false);
+        versions("e", 2, 1, true);
+
+        assertThat(run("status").output().lines())
+                .containsSequence(
+                        "NODE  RUNS  IN FORCE  HOLDS BACK APPLICATION VERSION 2",
+                        "a     ?     1         unknown: not asked, or RaftKit before 0.4.0",
+                        "b     2     1         no",
+                        "c     1     1         runs an older version",
+                        "d     2     1         has not caught up",
+                        "e     2     1         waits for 'raftkit version confirm'",
+                        "f     ?     1         does not answer");
+        assertThat(run("status", "--json").output())
+                .containsSubsequence("unknown", "older_version", "not_caught_up", "confirmation", "no_answer");
+    }
+
+    @Test
+    void confirmationFailsUnlessTheVersionIsInForce() {
+        answers.put("/members/version/2/confirm", new Answer(202, "not in force yet"));
+        assertFails(run("version", "confirm", 2), "not in force yet");
+        answers.put("/members/version/2/confirm", new Answer(400, "no id of a node"));
+        assertFails(run("version", "confirm", 2), "needs RaftKit 0.4.0");
+    }
+
     @Test
     void codeOfAFailureDecidesAndItsTextOnlyIfThereIsNone() {
         answers.put("/members", new Answer(404, "there is no /members on a host of groups"));

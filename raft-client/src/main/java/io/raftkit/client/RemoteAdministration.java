@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.raftkit.Administration;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.call.AnyServerCall;
@@ -119,6 +120,20 @@ public final class RemoteAdministration implements Administration {
     /** Declares a member's state right after a false alarm: see {@code RaftNode.acceptState}. */
     public CompletableFuture<Long> acceptState(NodeId member) {
         return mend(Operation.ACCEPT_STATE, member, Bytes.EMPTY);
+    }
+
+    /**
+     * Lets a held application version come into force, and completes when it is: see {@code RaftNode.confirmVersion}.
+     * After {@code OutcomeUnknownException}, call this again.
+     */
+    public CompletableFuture<Void> confirmVersion(int version) {
+        Frame request = Requests.of(Operation.CONFIRM_VERSION, Integer.toString(version), 0, Bytes.EMPTY);
+        return calls.asChange(AnyServerCall.ask(calls, request, Frame::value)
+                .exceptionallyCompose(failure -> failedFuture(
+                        Failure.isOfEarlierRelease(failure)
+                                ? FailureCode.UNSUPPORTED.failure("this needs RaftKit 0.4.0 at all members")
+                                : failure))
+                .thenAccept(inForce -> {}));
     }
 
     /** Any server refuses the request for a node that is no member. */

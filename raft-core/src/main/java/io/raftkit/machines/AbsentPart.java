@@ -126,10 +126,7 @@ public final class AbsentPart {
         if (scope == null) {
             machine.restore(source);
         } else {
-            new SnapshotScope(version, scope.ownVersion(), scope.recorded()).run(() -> {
-                machine.restore(source);
-                return true;
-            });
+            new SnapshotScope(version, scope.ownVersion(), scope.recorded()).restore(machine, source);
         }
     }
 

@@ -7,8 +7,8 @@ import java.util.AbstractList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.Stream;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
 public final class Parts extends AbstractList<StateMachine> implements RiskSource {

@@ -9,12 +9,14 @@ import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +43,12 @@ final class MemberRisks {
 
     private final NodeSettings settings;
     private final EventLoop clock;
+    private final Rollout rollout;
     private volatile @Nullable Hold hold;
 
     @Inject
-    MemberRisks(NodeSettings settings, NodeLoops loops) {
+    MemberRisks(NodeSettings settings, NodeLoops loops, Rollout rollout) {
+        this.rollout = rollout;
         this.settings = settings;
         this.clock = loops.raft();
     }
@@ -103,7 +107,7 @@ final class MemberRisks {
     }
 
     /** A member with {@code newestFeatures} answers like an earlier release, so only silence shows a stuck level. */
-    private static List<Risk> held(Holders holders, Duration age, List<NodeGauges.Follower> followers) {
+    private List<Risk> held(Holders holders, Duration age, List<NodeGauges.Follower> followers) {
         List<Risk> risks = new ArrayList<>();
         if (!holders.ofFeatures().isEmpty()) {
             List<NodeId> silent = followers.stream()
@@ -115,11 +119,18 @@ final class MemberRisks {
                     "feature level " + holders.highest().features(),
                     silent.containsAll(holders.ofFeatures())));
         }
-        if (!holders.ofApplication().isEmpty()) {
-            risks.add(heldBy(
-                    holders.ofApplication(),
-                    "application version " + holders.highest().application(),
-                    age.compareTo(UNTIL_STUCK) >= 0));
+        String version = "application version " + holders.highest().application();
+        Set<NodeId> deliberate = rollout.declarations().holders();
+        List<NodeId> behind = holders.ofApplication().stream()
+                .filter(id -> !deliberate.contains(id))
+                .toList();
+        if (!behind.isEmpty()) {
+            risks.add(heldBy(behind, version, age.compareTo(UNTIL_STUCK) >= 0));
+        }
+        if (behind.size() < holders.ofApplication().size()) {
+            risks.add(new Risk(
+                    Risk.Kind.VERSION_HELD,
+                    version + " waits for its confirmation: the members " + deliberate + " have holdVersion"));
         }
         return risks;
     }

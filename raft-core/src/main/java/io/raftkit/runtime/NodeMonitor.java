@@ -47,6 +47,13 @@ public final class NodeMonitor {
         return started().status();
     }
 
+    /** See {@code RaftNode.awaitsConfirmation}. */
+    public boolean awaitsConfirmation() {
+        NodeComponent started = node.get();
+        return started != null
+                && started.rollout().awaitsConfirmation(started.status().configuration());
+    }
+
     /** See {@code RaftNode.declaredVersion}. */
     public int declaredVersion() {
         NodeComponent started = node.get();

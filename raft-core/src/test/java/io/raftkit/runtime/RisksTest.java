@@ -166,6 +166,20 @@ class RisksTest {
     }
 
     @Test
+    void aVersionThatWaitsForItsConfirmationIsNoAlarm() {
+        startAll(node -> node.applicationVersion(2), node -> node.applicationVersion(1));
+        cluster.stop("n3");
+        RaftNode n3 = start("n3", node -> node.applicationVersion(2).holdVersion(true));
+        assertThat(n3.awaitsConfirmation()).as("before it has caught up").isFalse();
+        passMinutes(61);
+        assertThat(n3.awaitsConfirmation()).isTrue();
+        assertRisk(cluster.leader(), Kind.VERSION_HELD, "its confirmation: the members [n3]");
+
+        cluster.get(n3.confirmVersion(2));
+        assertThat(n3.awaitsConfirmation()).isFalse();
+    }
+
+    @Test
     void aDeliberateHoldIsNoAlarmWhileItsMemberRuns() {
         RaftNode n3 = startAll(node -> node, node -> node.newestFeatures(1));
         passMinutes(61);

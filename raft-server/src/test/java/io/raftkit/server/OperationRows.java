@@ -98,6 +98,9 @@ record OperationRows(AdministeredServers on) {
                 rebuild(N4).refused(FailureCode.NO_MEMBER),
                 atNode(Operation.REBUILD_STATE, "POST /members/n3/rebuild", remote -> remote.rebuildState(N3))
                         .refused(FailureCode.INVALID),
+                confirm(0),
+                confirm(1).refused(FailureCode.INVALID),
+                confirm(-1).refused(FailureCode.INVALID),
                 accept(N3),
                 accept(N4).refused(FailureCode.NO_MEMBER),
                 readmit(N4).refused(FailureCode.NO_MEMBER),
@@ -208,6 +211,13 @@ record OperationRows(AdministeredServers on) {
     private Row rebuild(NodeId id) {
         return atNode(
                 Operation.REBUILD_STATE, "POST /members/" + id + "/rebuild/n1", remote -> remote.rebuildState(id, N1));
+    }
+
+    private Row confirm(int version) {
+        return atNode(
+                Operation.CONFIRM_VERSION,
+                "POST /members/version/" + version + "/confirm",
+                remote -> remote.confirmVersion(version));
     }
 
     private Row accept(NodeId id) {

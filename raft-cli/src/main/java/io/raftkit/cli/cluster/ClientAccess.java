@@ -184,6 +184,11 @@ final class ClientAccess implements ClusterAccess {
     }
 
     @Override
+    public void confirmVersion(int version) throws IOException {
+        get(administration.confirmVersion(version));
+    }
+
+    @Override
     public void transferLeadership(@Nullable NodeId id) throws IOException {
         get(id == null ? administration.transferLeadership() : administration.transferLeadership(id));
     }

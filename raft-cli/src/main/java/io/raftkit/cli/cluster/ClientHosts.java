@@ -101,6 +101,11 @@ final class ClientHosts implements HostsAccess {
     }
 
     @Override
+    public void confirmVersion(Deployment.Group group, int version) throws IOException {
+        get(client.group(group.name()).administration().confirmVersion(version));
+    }
+
+    @Override
     public SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException {
         return get(client.group(group).administration().backup());
     }

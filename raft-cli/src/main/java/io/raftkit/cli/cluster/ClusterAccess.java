@@ -34,6 +34,9 @@ public interface ClusterAccess extends AutoCloseable {
 
     void acceptState(NodeId id) throws IOException;
 
+    /** Confirms an application version, and returns when it is in force. */
+    void confirmVersion(int version) throws IOException;
+
     /** Transfers leadership to member {@code id}; null selects the most suitable one. */
     void transferLeadership(@Nullable NodeId id) throws IOException;
 

@@ -32,6 +32,9 @@ public interface HostsAccess extends AutoCloseable {
     /** Opens a backup of a group, preferably at the first of these hosts. */
     SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException;
 
+    /** Like {@link ClusterAccess#confirmVersion}, for a group of the {@link #reports}. From any thread. */
+    void confirmVersion(Deployment.Group group, int version) throws IOException;
+
     /** Creates a group on all its members. */
     void create(GroupId group, List<String> members) throws IOException;
 

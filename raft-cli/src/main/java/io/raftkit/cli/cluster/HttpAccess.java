@@ -252,16 +252,28 @@ final class HttpAccess implements ClusterAccess {
     }
 
     private HttpResponse<String> mend(NodeId id, String how) throws IOException {
+        return postToUpgraded("/members/" + id + "/" + how, "both at " + server + " and at node " + id);
+    }
+
+    private HttpResponse<String> postToUpgraded(String path, String where) throws IOException {
         try {
-            return exchange("POST", "/members/" + id + "/" + how, "");
+            return exchange("POST", path, "");
         } catch (Refusal e) {
             boolean isUnknown = e.status == HttpURLConnection.HTTP_BAD_REQUEST && e.code == null;
-            throw isUnknown ? new IOException("this needs RaftKit 0.4.0 both at " + server + " and at node " + id) : e;
+            throw isUnknown ? new IOException("this needs RaftKit 0.4.0 " + where) : e;
         }
     }
 
     private static boolean isComplete(HttpResponse<String> response) {
         return response.statusCode() != HttpURLConnection.HTTP_ACCEPTED;
+    }
+
+    @Override
+    public void confirmVersion(int version) throws IOException {
+        HttpResponse<String> response = postToUpgraded("/members/version/" + version + "/confirm", "at all members");
+        if (!isComplete(response)) {
+            throw new IOException(response.body().strip());
+        }
     }
 
     @Override

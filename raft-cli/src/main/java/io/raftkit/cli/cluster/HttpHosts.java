@@ -226,6 +226,11 @@ final class HttpHosts implements HostsAccess {
     }
 
     @Override
+    public void confirmVersion(Deployment.Group group, int version) throws IOException {
+        server(group.hosts().get(0)).of(group.name()).confirmVersion(version);
+    }
+
+    @Override
     public SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException {
         Set<String> reasons = new LinkedHashSet<>();
         for (NodeId host : hosts) {

@@ -12,6 +12,7 @@ import io.raftkit.model.Risk;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +52,9 @@ public record ServerView(
     record Release(
             String version,
             @Nullable Long features,
-            @Nullable Long application) {}
+            @Nullable Long application,
+            @Nullable Long declared,
+            boolean awaitsConfirmation) {}
 
     static ServerView silent(String reason) {
         return new ServerView(null, reason, List.of(), null, null);
@@ -82,7 +85,12 @@ public record ServerView(
 
     private static Release release(ServerVersions versions) {
         Levels supported = versions.supported();
-        return new Release(versions.raftKit(), (long) supported.features(), (long) supported.application());
+        return new Release(
+                versions.raftKit(),
+                (long) supported.features(),
+                (long) supported.application(),
+                (long) versions.declaredVersion(),
+                versions.awaitsConfirmation());
     }
 
     /** Reads the answer to {@code GET /ui/nodes/ID}. */
@@ -94,7 +102,9 @@ public record ServerView(
         Release release = new Release(
                 view.path("version").asText(),
                 number(view, "supportedFeatureLevel"),
-                number(view, "supportedApplicationVersion"));
+                number(view, "supportedApplicationVersion"),
+                number(view, "declaredApplicationVersion"),
+                view.path("awaitsConfirmation").asBoolean());
         Details details = new Details(
                 view.path("leader").textValue(),
                 new Log(number(view, "term"), number(view, "last"), number(view, "committed"), number(view, "applied")),
@@ -130,6 +140,18 @@ public record ServerView(
         return details == null ? List.of() : details.risks();
     }
 
+    Optional<Release> release() {
+        return Optional.ofNullable(details).map(Details::release);
+    }
+
+    /** The application version in force; 0 if the server names none. */
+    int versionInForce() {
+        return Optional.ofNullable(details)
+                .map(Details::inForce)
+                .map(InForce::application)
+                .orElse(0);
+    }
+
     Log log() {
         return details == null ? new Log(null, null, null, null) : details.log();
     }
@@ -161,6 +183,8 @@ public record ServerView(
             view.put("version", release.version());
             putIfKnown(view, "supportedFeatureLevel", release.features());
             putIfKnown(view, "supportedApplicationVersion", release.application());
+            putIfKnown(view, "declaredApplicationVersion", release.declared());
+            view.put("awaitsConfirmation", release.awaitsConfirmation());
             view.set("risks", RiskSummary.json(risks()));
         }
         return view;

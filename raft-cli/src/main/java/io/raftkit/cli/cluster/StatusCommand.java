@@ -24,6 +24,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Shows the role, log and connections of each member, and what is wrong.",
             "The heading names the versions of RaftKit, the cluster's id, and its levels: in force, of supported.",
+            "During an upgrade, a second table on standard error shows which members hold the new version back.",
             "For hosts of groups, without --group: shows each host, and the groups that have trouble."
         },
         footerHeading = "%nExamples:%n",
@@ -87,8 +88,11 @@ public final class StatusCommand implements Callable<Integer> {
     private boolean show(Map<String, ServerView> nodes) {
         Table table = new Table("NODE", "ROLE", "TERM", "COMMITTED", "APPLIED", "CONNECTED TO", "PROBLEM");
         ObjectNode document = Cluster.JSON.createObjectNode();
+        VersionHolds holds = new VersionHolds(nodes);
         nodes.forEach((id, view) -> {
-            document.set(id, view.json());
+            ObjectNode member = view.json();
+            holds.label(view).ifPresent(reason -> member.put("holdsBackVersion", reason));
+            document.set(id, member);
             table.add(
                     id,
                     Objects.toString(view.role(), "-"),
@@ -100,6 +104,9 @@ public final class StatusCommand implements Callable<Integer> {
         });
         table.annotate(VersionSummary.ofNodes(document) + RiskSummary.note(risks(nodes)));
         cluster.print(document, table);
+        if (!cluster.isJson()) {
+            holds.table().ifPresent(this::note);
+        }
         if (nodes.values().stream().anyMatch(view -> view.seenBy() != null) && !cluster.isJson()) {
             cluster.out()
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
@@ -108,6 +115,14 @@ public final class StatusCommand implements Callable<Integer> {
         return isOneCluster(nodes)
                 && nodes.values().stream().anyMatch(view -> "leader".equals(view.role()))
                 && isAcceptable(nodes);
+    }
+
+    /** Not on standard output, whose lines scripts count, also during an upgrade. */
+    private void note(Table table) {
+        PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
+        errors.println();
+        table.toString().lines().forEach(errors::println);
+        errors.flush();
     }
 
     private boolean isOneCluster(Map<String, ServerView> nodes) {

@@ -7,6 +7,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.admin.StateRepairs;
+import io.raftkit.client.admin.VersionChanges;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.client.protocol.Failure;
@@ -260,6 +261,7 @@ final class ServedGroup {
                                         ? null
                                         : NodeId.of(request.body().toUtf8()));
             case ACCEPT_STATE -> new StateRepairs(node).accept(NodeId.of(argument));
+            case CONFIRM_VERSION -> new VersionChanges(node).confirm(argument);
             case TRANSFER_LEADERSHIP ->
                 members.transfer(request.text().isEmpty() ? null : NodeId.of(request.text()))
                         .thenApply(done -> 0L);

@@ -31,6 +31,7 @@ public final class Requests {
             new Form(Operation.READMIT_MEMBER, Kind.MEMBERS, "READMIT"),
             new Form(Operation.REBUILD_STATE, Kind.MEMBERS, "REBUILD"),
             new Form(Operation.ACCEPT_STATE, Kind.MEMBERS, "ACCEPT"),
+            new Form(Operation.CONFIRM_VERSION, Kind.MEMBERS, "CONFIRM"),
             new Form(Operation.CREATE_GROUP, Kind.PLACE, "CREATE"),
             new Form(Operation.JOIN_GROUP, Kind.PLACE, "JOIN"),
             new Form(Operation.START_GROUP, Kind.PLACE, "START"),

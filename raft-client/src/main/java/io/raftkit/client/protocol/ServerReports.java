@@ -36,7 +36,14 @@ public final class ServerReports {
 
     /** The encoded report of a node, with its versions and risks. */
     public static Bytes describe(RaftNode node) {
-        return encode(of(node), new ServerVersions(RaftKitVersion.current(), node.supportedLevels()), node.risks());
+        return encode(
+                of(node),
+                new ServerVersions(
+                        RaftKitVersion.current(),
+                        node.supportedLevels(),
+                        node.declaredVersion(),
+                        node.awaitsConfirmation()),
+                node.risks());
     }
 
     static ServerReport of(RaftNode node) {
@@ -84,6 +91,8 @@ public final class ServerReports {
                 target.writeUTF(versions.raftKit());
                 target.writeInt(versions.supported().features());
                 target.writeInt(versions.supported().application());
+                target.writeInt(versions.declaredVersion());
+                target.writeBoolean(versions.awaitsConfirmation());
                 RiskReports.write(risks, target);
             }
         } catch (IOException e) {
@@ -124,7 +133,11 @@ public final class ServerReports {
     private static Optional<ServerVersions> versions(DataInputStream source) throws IOException {
         return source.available() == 0
                 ? Optional.empty()
-                : Optional.of(new ServerVersions(source.readUTF(), new Levels(source.readInt(), source.readInt())));
+                : Optional.of(new ServerVersions(
+                        source.readUTF(),
+                        new Levels(source.readInt(), source.readInt()),
+                        source.readInt(),
+                        source.readBoolean()));
     }
 
     private static ServerReport read(DataInputStream source) {

@@ -45,7 +45,7 @@ class ServerReportTest {
                 new NodeStatus(NodeId.of("n1"), ServerRole.FOLLOWER, 1, null, 1, 1, 1, 1, 0, configuration, 1),
                 new NodeHealth(true, true, Duration.ZERO, ""),
                 List.of());
-        ServerVersions versions = new ServerVersions("0.4.0", new Levels(2, 7));
+        ServerVersions versions = new ServerVersions("0.4.0", new Levels(2, 7), 6, true);
         Bytes encoded = ServerReports.encode(report, versions, List.of());
 
         assertThat(encoded.toByteArray())

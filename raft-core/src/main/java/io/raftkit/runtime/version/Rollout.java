@@ -176,6 +176,14 @@ public final class Rollout {
                 + " 0 or false counts as used, unless it has @Since";
     }
 
+    /** Whether only {@code holdVersion} keeps this node from releasing its version. */
+    public boolean awaitsConfirmation(Configuration configuration) {
+        boolean isHeld = configuration.levels().features() >= Levels.SHAPES
+                ? view.all().holders().contains(settings.self())
+                : settings.holdsVersion() && !isReleased;
+        return isHeld && hasCaughtUp() && isAheadOf(configuration);
+    }
+
     /** What this node's version waits for, unless the leader reports that. */
     public Optional<Risk> risk(Configuration configuration) {
         Declarations all = view.all();
@@ -186,7 +194,8 @@ public final class Rollout {
             return Optional.of(new Risk(
                     Risk.Kind.VERSION_HELD,
                     settings + " holds application version " + own.version()
-                            + " (holdVersion): confirm it once you need no way back"));
+                            + " (holdVersion): run 'raftkit version confirm " + own.version()
+                            + "' once you need no way back"));
         }
         List<NodeId> others = all.lacking(own::equals, configuration);
         return own.version() > configuration.levels().application() || others.isEmpty()

@@ -2,6 +2,7 @@ package io.raftkit.server.routes;
 
 import io.raftkit.RaftNode;
 import io.raftkit.client.admin.MemberChanges;
+import io.raftkit.client.admin.VersionChanges;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.setup.Spelling;
 import java.time.Duration;
@@ -35,7 +36,8 @@ public final class NodeRoutes {
             OtherServers others,
             RequestHandler next) {
         MemberRoutes members = new MemberRoutes(MemberChanges.at(node), () -> events.status(node), CHANGE_LIMIT);
-        RequestHandler changes = new StateRoutes(node, others, new LeaderRequests(node, others, members));
+        RequestHandler changes = new StateRoutes(
+                node, others, new VersionRoute(new VersionChanges(node), new LeaderRequests(node, others, members)));
         return new ServerRoutes(
                 Map.of(
                         "/status",

@@ -1,5 +1,6 @@
 package io.raftkit.server.routes;
 
+import io.raftkit.RaftNode;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
@@ -23,7 +24,8 @@ public final class StatusDocument {
     private StatusDocument() {}
 
     /** The version of RaftKit, the cluster's id (null before it has begun), and the levels in force and supported. */
-    public static Map<String, @Nullable Object> versions(Configuration configuration, Levels supported) {
+    public static Map<String, @Nullable Object> versions(Configuration configuration, RaftNode node) {
+        Levels supported = node.supportedLevels();
         ClusterId cluster = configuration.clusterId();
         Map<String, @Nullable Object> document = new LinkedHashMap<>();
         document.put("version", RaftKitVersion.current());
@@ -32,6 +34,8 @@ public final class StatusDocument {
         document.put("applicationVersion", configuration.levels().application());
         document.put("supportedFeatureLevel", supported.features());
         document.put("supportedApplicationVersion", supported.application());
+        document.put("declaredApplicationVersion", node.declaredVersion());
+        document.put("awaitsConfirmation", node.awaitsConfirmation());
         return document;
     }
 

@@ -63,6 +63,7 @@ public record ApplicationSpec(
         Optional<Duration> linger = given.find(Settings.LINGER);
         Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);
         Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
+        Optional<Boolean> holds = given.find(Settings.HOLD_VERSION);
         Optional<Boolean> outvotes = given.find(Settings.OUTVOTE_REPLICAS);
         boolean neverBootstraps = !given.get(Settings.IN_MEMORY) && given.get(Settings.NEVER_BOOTSTRAP);
         if (neverBootstraps) {
@@ -72,6 +73,7 @@ public record ApplicationSpec(
             if (neverBootstraps) {
                 group.neverBootstrap();
             }
+            holds.ifPresent(group::holdVersion);
             outvotes.ifPresent(group::outvoteReplicas);
             linger.ifPresent(group::linger);
             features.ifPresent(group::newestFeatures);

@@ -67,6 +67,8 @@ public final class GivenSettings {
             node.newestFeatures((Integer) value);
         } else if (setting.equals(Settings.APPLICATION_VERSION)) {
             node.applicationVersion((Integer) value);
+        } else if (setting.equals(Settings.HOLD_VERSION)) {
+            node.holdVersion((Boolean) value);
         } else if (setting.equals(Settings.OUTVOTE_REPLICAS)) {
             node.outvoteReplicas((Boolean) value);
         } else if (setting.equals(Settings.ADVERTISE)) {

@@ -87,6 +87,8 @@ public final class Settings {
 
     public static final Setting<Boolean> OUTVOTE_REPLICAS =
             named(Setting.of("outvoteReplicas", Boolean.class), "=false only reports that this replica differs");
+    public static final Setting<Boolean> HOLD_VERSION =
+            named(Setting.of("holdVersion", Boolean.class), "a new application version waits for its confirmation");
     public static final Setting<Boolean> IN_MEMORY = flag("inMemory", "a single node that stores nothing");
     public static final Setting<Boolean> FOREIGN_FILES =
             flag("foreignFiles", "allows other programs' files in a new directory");

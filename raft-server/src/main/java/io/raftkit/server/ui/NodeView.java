@@ -46,7 +46,7 @@ final class NodeView {
         gauges.followers().forEach(each -> matches.put(each.id().value(), each.matchIndex()));
         view.put("matches", matches);
         view.put("stages", stages(node, registry));
-        view.putAll(StatusDocument.versions(status.configuration(), node.supportedLevels()));
+        view.putAll(StatusDocument.versions(status.configuration(), node));
         view.put("risks", StatusDocument.risks(node.risks()));
         return view;
     }

@@ -43,8 +43,8 @@ function cardOf(id, canControl) {
     const [links, log, position, reason] = [make('p', 'links'), make('div', 'log'), make('p'), make('p', 'reason')];
     log.setAttribute('role', 'img');
     for (let i = 0; i < CELLS; i++) log.append(make('i'));
-    const risks = make('div');
-    card.append(heading, links, log, position, reason, risks);
+    const [version, risks] = [make('p', 'version'), make('div')];
+    card.append(heading, links, log, position, version, reason, risks);
     const power = make('button', 'power');
     const cut = make('button', 'cut');
     if (canControl) {
@@ -57,7 +57,7 @@ function cardOf(id, canControl) {
       button.addEventListener('click', () => control(id, button));
     }
     find('nodes').append(card);
-    cards.set(id, { card, role, links, log, position, reason, risks, power, cut });
+    cards.set(id, { card, role, links, log, position, version, reason, risks, power, cut });
   }
   return cards.get(id);
 }
@@ -122,6 +122,23 @@ function showLog(log, view, top) {
   });
 }
 
+/** A node's application version, and why it holds a new one back. `raftkit status` has the same rules. */
+function versionOf(view, all) {
+  const named = all.filter(each => each && !each.isRemote && 'declaredApplicationVersion' in each);
+  const inForce = Math.max(0, ...named.map(each => each.applicationVersion));
+  const newest = Math.max(0, ...named.map(each => each.supportedApplicationVersion));
+  const isPending = newest > inForce || named.some(each => each.awaitsConfirmation);
+  if (!named.includes(view)) {
+    return !isPending ? '' : view ? 'version unknown' : `holds back version ${newest}: does not answer`;
+  }
+  const runs = view.supportedApplicationVersion;
+  if (!isPending) return newest ? `application version ${runs}` : '';
+  const reason = runs < newest ? 'runs an older version'
+    : view.awaitsConfirmation ? 'waits for confirmation'
+    : view.declaredApplicationVersion < newest ? 'has not caught up' : '';
+  return `application version ${runs}, ${inForce} in force${reason && ` · holds back ${newest}: ${reason}`}`;
+}
+
 function showNode(id, view, all, canControl) {
   const card = cardOf(id, canControl);
   const top = Math.max(1, ...all.filter(Boolean).map(each => each.last));
@@ -136,6 +153,8 @@ function showNode(id, view, all, canControl) {
   const position = !view ? ''
     : `entry ${view.committed.toLocaleString('en')} committed${behind > 4 ? `, ${behind.toLocaleString('en')} missing` : ''}`;
   card.position.textContent = position;
+  card.version.textContent = versionOf(view, all);
+  card.version.hidden = !card.version.textContent;
   card.log.setAttribute('aria-label', position || 'no answer');
   card.card.dataset.committed = view ? view.committed : -1;
   showLog(card.log, view, top);

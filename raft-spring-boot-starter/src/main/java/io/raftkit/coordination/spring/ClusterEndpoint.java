@@ -2,6 +2,7 @@ package io.raftkit.coordination.spring;
 
 import io.raftkit.RaftNode;
 import io.raftkit.coordination.LockUse;
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
@@ -47,11 +48,15 @@ final class ClusterEndpoint {
         node.ifPresent(own -> {
             all.put("ready", own.health().isReady());
             all.putAll(HealthProbe.of(own).details());
+            all.put("supportedApplicationVersion", own.supportedLevels().application());
+            all.put("declaredApplicationVersion", own.declaredVersion());
+            all.put("awaitsConfirmation", own.awaitsConfirmation());
         });
         try {
             NodeStatus status = node.isPresent()
                     ? node.get().status()
                     : await(link.administration().status(), READ_TIMEOUT);
+            all.put("applicationVersion", status.configuration().levels().application());
             all.put("status", status(status));
             all.put(
                     "members",
@@ -113,8 +118,10 @@ final class ClusterEndpoint {
                             await(link.coordination().locks().revokeAsync(target, CHANGE_TIMEOUT), CHANGE_TIMEOUT));
                 case "transfer" -> transfer(NodeId.of(target));
                 case "remove" -> remove(NodeId.of(target));
+                case "confirm" -> confirm(Integer.parseInt(target));
                 default ->
-                    throw new IllegalArgumentException("the actions are revoke, transfer and remove, not " + action);
+                    throw new IllegalArgumentException(
+                            "the actions are confirm, revoke, transfer and remove, not " + action);
             };
         } catch (IllegalArgumentException e) {
             String reason = String.valueOf(e.getMessage());
@@ -132,6 +139,16 @@ final class ClusterEndpoint {
         requireMember(member);
         await(link.administration().changeMembers(members -> members.without(member)), CHANGE_TIMEOUT);
         return Map.of("removed", member.value());
+    }
+
+    private Map<String, Object> confirm(int version) throws InterruptedException {
+        try {
+            await(link.confirmVersion(version).thenApply(done -> true), CHANGE_TIMEOUT);
+        } catch (IllegalStateException e) {
+            boolean isRefused = e.getCause() != null && e.getCause().getCause() instanceof InvalidRequestException;
+            throw isRefused ? new IllegalArgumentException(e.getMessage(), e) : e;
+        }
+        return Map.of("applicationVersion", version);
     }
 
     private void requireMember(NodeId id) throws InterruptedException {

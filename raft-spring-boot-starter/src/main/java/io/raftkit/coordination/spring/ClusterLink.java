@@ -15,6 +15,7 @@ import io.raftkit.transport.netty.TlsOptions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -130,6 +131,12 @@ final class ClusterLink implements AutoCloseable {
     RaftAccess application() {
         RaftAccess cluster = client == null ? coordination.server().node() : client;
         return cluster.machine(APPLICATION);
+    }
+
+    CompletableFuture<Void> confirmVersion(int version) {
+        return client == null
+                ? coordination.server().node().confirmVersion(version)
+                : client.administration().confirmVersion(version);
     }
 
     Administration administration() {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -218,10 +219,38 @@ class BeansIT {
             coordination.counter("runs").incrementAndGet();
         }
 
-        assertThatThrownBy(() -> startAlone(Plain.class))
-                .hasStackTraceContaining("raftkit.coordination.settings.application-version=1");
+        try (var refused = startAlone(Plain.class)) {
+            assertThat(refused.getBean(Coordination.class)
+                            .server()
+                            .node()
+                            .failure()
+                            .orElseThrow())
+                    .hasStackTraceContaining("raftkit.coordination.settings.application-version=1");
+        }
         var back = startAlone(Plain.class, "settings.application-version=1");
         assertThat(back.getBean(Coordination.class).counter("runs").get()).isEqualTo(1);
+    }
+
+    @Test
+    void heldBeanGoesBackWithoutAPropertyUntilTheEndpointConfirmsIt() throws InterruptedException {
+        for (Class<?> release : List.of(Plain.class, Host.class, Plain.class)) {
+            try (var context = startAlone(release, "settings.hold-version=true")) {
+                Coordination coordination = context.getBean(Coordination.class);
+                coordination.counter("runs").incrementAndGet();
+                await(() ->
+                        release == Plain.class || coordination.server().node().awaitsConfirmation());
+            }
+        }
+        var held = startAlone(Host.class, "settings.hold-version=true");
+        await(held.getBean(Coordination.class).server().node()::awaitsConfirmation);
+        ClusterEndpoint endpoint = new ClusterEndpoint(held.getBean(ClusterLink.class));
+        assertThat(endpoint.describe())
+                .containsEntry("applicationVersion", 0)
+                .containsEntry("supportedApplicationVersion", 1);
+
+        assertThatThrownBy(() -> endpoint.change("confirm", "2")).isInstanceOf(InvalidEndpointRequestException.class);
+        endpoint.change("confirm", "1");
+        assertThat(note(held, "a")).isEqualTo("a");
     }
 
     static class TwoBeans extends Host {

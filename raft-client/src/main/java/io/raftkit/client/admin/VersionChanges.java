@@ -1,0 +1,35 @@
+package io.raftkit.client.admin;
+
+import io.raftkit.RaftNode;
+import io.raftkit.model.Endpoint;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The rules for confirming an application version, at any member. */
+public record VersionChanges(RaftNode node) {
+    /** Shorter than the time for which clients wait. */
+    private static final int ANSWER_SECONDS = 8;
+
+    /** Completes with the version once it is in force. Fails as {@link FailureCode#UNDER_WAY} if that takes long. */
+    public CompletableFuture<Long> confirm(String text) {
+        int version = parse(text);
+        return node.confirmVersion(version)
+                .thenApply(done -> true)
+                .completeOnTimeout(false, ANSWER_SECONDS, TimeUnit.SECONDS)
+                .thenApply(isInForce -> {
+                    if (!isInForce) {
+                        throw FailureCode.UNDER_WAY.failure("application version " + version + " is not in force yet,"
+                                + " but may be confirmed: start all members, and repeat the request");
+                    }
+                    return (long) version;
+                });
+    }
+
+    private static int parse(String text) {
+        if (!text.matches("[0-9]{1,10}") || Long.parseLong(text) > Integer.MAX_VALUE) {
+            throw FailureCode.INVALID.failure("an application version is a number from 0 to " + Integer.MAX_VALUE
+                    + ", not " + Endpoint.printable(text));
+        }
+        return Integer.parseInt(text);
+    }
+}
