@@ -44,7 +44,7 @@ final class CommandReader<C> implements RiskSource {
 
     /** See {@link Codec#check}. From any thread. */
     int check(Bytes command) {
-        return strictly(() -> codec.check(command));
+        return exclusively(() -> CommandScope.check(() -> codec.check(command)));
     }
 
     private <T> T strictly(Supplier<T> decoder) {

@@ -13,6 +13,9 @@ final class Descriptions {
         if (codec instanceof JsonCodec<?> json) {
             return of(json.mapped());
         }
+        if (codec instanceof ProtobufCodec<?> protobuf) {
+            return Optional.of(protobuf.describe());
+        }
         return codec instanceof MappedCodec<?> mapped ? mapped.describe() : Optional.empty();
     }
 }

@@ -22,9 +22,14 @@ import java.lang.reflect.Type;
  * <p>Methods of a record such as {@code isEmpty()} are written only if they have {@code @JsonProperty}, or if the
  * value needs them. To find that out, {@link #encode} reads values of such types back. {@link
  * Bytes} and values of {@code java.time} can be keys of maps. Sorted sets and maps come back in their natural order.
- * Jackson's own limits apply too, such as 50,000 characters for a key. An unknown field is ignored if it is null, is in
- * a result, or is in a command that an earlier version has checked. Outside commands, it is also ignored if your mapper or
- * {@code ignoreUnknown = true} says so.
+ * Outside snapshots, Jackson's own limits apply too, such as 50,000 characters for a key.
+ *
+ * <p>An unknown field is ignored if it is null, is in a result, or is in a command that an earlier version has checked.
+ * Outside commands, it is also ignored if your mapper or {@code ignoreUnknown = true} says so. While a node restores a
+ * snapshot, it is also ignored if it is empty or the snapshot is of an earlier version, unless it looks renamed.
+ *
+ * <p>{@link #check} refuses a fraction for a whole number, which {@link #decode} cuts off. It is meant for commands
+ * that are not in the log yet: do not call it in {@code apply}.
  *
  * <h2>Types that are refused</h2>
  *
@@ -36,6 +41,8 @@ import java.lang.reflect.Type;
  *       the type as which they were read.
  *   <li>An interface or abstract class that is not sealed: seal it, or use {@code @JsonTypeInfo}.
  *   <li>A class that Jackson cannot create: use a record or {@code @JsonCreator}.
+ *   <li>A class with getters, but no field that Jackson can set: {@link #encode} refuses values that come back changed.
+ *   <li>A {@code BitSet} with bits in a command: use {@code long[]}. Elsewhere it is written as Base64.
  *   <li>A key of a map that cannot be created from a string: use a list of records, or give the key a {@code
  *       @JsonValue} and a constructor that takes it. A key with such a constructor, but with neither {@code @JsonValue}
  *       nor its own {@code toString()}, is refused only by {@link #encode}.
@@ -50,6 +57,7 @@ import java.lang.reflect.Type;
  *       type of number that fits. Declare the exact type.
  *   <li>{@code ConcurrentMap}, {@code Hashtable} and other maps without an order come back in the order of hash codes,
  *       which for enums differs between nodes. Declare them as {@code Map}.
+ *   <li>A private field without a getter is not written. Use a record.
  *   <li>A subclass of a class that is not abstract comes back as the declared class, to which its fields are unknown.
  *       Make that class abstract and sealed.
  * </ul>

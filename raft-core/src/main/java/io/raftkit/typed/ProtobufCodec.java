@@ -12,6 +12,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.WireFormat;
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.Described;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,7 +38,7 @@ import java.util.Set;
  */
 public final class ProtobufCodec<T extends Message> implements Codec<T> {
     /** Levels of messages. Part of the format: all nodes must accept the same commands. */
-    private static final int MAX_DEPTH = 100;
+    static final int MAX_DEPTH = 100;
 
     private static final String TOO_DEEP = "messages are nested more than " + MAX_DEPTH + " deep";
 
@@ -79,6 +80,10 @@ public final class ProtobufCodec<T extends Message> implements Codec<T> {
         Map<GenericDescriptor, Integer> extended = new HashMap<>(versions);
         extended.put(addition, version);
         return new ProtobufCodec<>(type, parser, Map.copyOf(extended));
+    }
+
+    Described describe() {
+        return new DescribedProtobuf(type);
     }
 
     @Override

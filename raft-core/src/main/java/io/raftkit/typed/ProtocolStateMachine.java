@@ -6,6 +6,7 @@ import io.raftkit.shapes.Described;
 import io.raftkit.shapes.Shaped;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.typed.json.Omissions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -72,7 +73,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     /** The state has changed by now, so a result that cannot be encoded is neither a refusal nor a reason to stop. */
     private Bytes answer(ApplyContext context, R result) {
         try {
-            return done(protocol.results(), result);
+            return Omissions.ofResult(() -> done(protocol.results(), result));
         } catch (RuntimeException | StackOverflowError e) {
             if (Long.bitCount(++lostResults) == 1) { // the 1st, 2nd, 4th, ..
                 LOG.warn(

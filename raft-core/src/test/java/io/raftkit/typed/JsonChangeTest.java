@@ -3,11 +3,13 @@ package io.raftkit.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.model.Bytes;
+import io.raftkit.typed.json.Omissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,5 +152,66 @@ class JsonChangeTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.decode(json("{}")))
                 .withMessageContaining("amount");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void newListThatDefaultsToEmptyNeedsNoNewVersion(Flavour flavour) {
+        Codec<New> codec = flavour.of(New.class);
+        New paint = new New.Paint(Colour.RED, Map.of(), List.of());
+
+        assertThat(codec.check(codec.encode(paint))).isZero();
+        assertThat(codec.decode(codec.encode(paint))).isEqualTo(paint);
+        assertThat(Omissions.ofResult(() -> codec.encode(paint)).toUtf8()).contains("layers");
+    }
+
+    static final class Job {
+        @Since(2)
+        public int retries = 3;
+
+        @Since(3)
+        public int delay;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void zeroIsWrittenIfAMissingFieldHasAnotherValue(Flavour flavour) {
+        Job job = new Job();
+        job.retries = 0;
+
+        assertThat(flavour.of(Job.class).encode(job)).isEqualTo(json("{'retries':0}"));
+    }
+
+    record Made(long amount, @Since(2) long fee) {
+        @JsonCreator
+        static Made of(@JsonProperty("fee") long first, @JsonProperty("amount") long second) {
+            return new Made(second, first);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void versionIsFoundBehindAFactory(Flavour flavour) {
+        Codec<Made> codec = flavour.of(Made.class);
+
+        assertThat(codec.check(codec.encode(new Made(5, 1)))).isEqualTo(2);
+        assertThat(codec.encode(new Made(5, 0))).isEqualTo(json("{'amount':5}"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void fractionForAWholeNumberIsRefusedOnlyBeforeTheLog(Flavour flavour) {
+        Codec<Old> codec = flavour.of(Old.class);
+        CommandReader<Old> wrapped = new CommandReader<>(Codec.of(codec::encode, codec::decode));
+        for (String number : List.of("5.99", "599e-2")) {
+            Bytes command = json("{'amount':" + number + ",'type':'Deposit'}");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> codec.check(command))
+                    .withMessageContaining("Deposit.amount must be a whole number");
+            assertThatIllegalArgumentException().isThrownBy(() -> wrapped.check(command));
+            assertThat(List.of(codec.decode(command), Flavour.command(codec, command)))
+                    .containsOnly(new Old.Deposit(5));
+        }
+        assertThat(codec.check(json("{'type':'Deposit','amount':5.0}"))).isZero();
     }
 }

@@ -29,6 +29,7 @@ import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.Described;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -252,7 +253,10 @@ class JsonDifferentialTest {
         if (ofJackson == null) {
             return 0;
         }
+        Described type = Descriptions.of(codec).orElseThrow();
+        assertThat(type.changesSince(type.shape())).isEmpty();
         for (Bytes encoded : List.of(codec.encode(value), ofJackson)) {
+            assertThat(type.lossAt(encoded, type.shape())).as(encoded::toUtf8).isEmpty();
             assertThat(codec.decode(encoded)).as(encoded::toUtf8).isEqualTo(value);
             assertThat(codec.decodeLegacy(encoded)).as(encoded::toUtf8).isEqualTo(value);
             assertThat(Flavour.command(codec, encoded)).as(encoded::toUtf8).isEqualTo(value);

@@ -14,9 +14,13 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkit.shapes.Change;
 import io.raftkit.shapes.Described;
+import java.time.Month;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -171,5 +175,68 @@ class JsonShapeTest {
                 }
             }
         }
+    }
+
+    record Box<T>(T value) {}
+
+    record Sparse(String account, @Since(2) int amount) {}
+
+    record Boxed(String account, Integer amount) {}
+
+    @ParameterizedTest
+    @EnumSource
+    void widerTypeIsAnAdditionWhoseNewValuesTheOldReaderLoses(Flavour flavour) {
+        widens(flavour.of(Deposit.class), flavour.of(Boxed.class), "{'amount':0}", "{}");
+        widens(flavour.of(int[].class), flavour.of(double[].class), "[5.0]", "[5.5]");
+        widens(flavour.of(Colour.class), flavour.of(String.class), "'RED'", "'TEAL'");
+        widens(
+                flavour.of(new GenericType<Box<Set<Long>>>() {}),
+                flavour.of(new GenericType<Box<List<Long>>>() {}),
+                "{'value':[1,2]}",
+                "{'value':[1,1]}");
+        assertThat(kinds(described(flavour.of(Sparse.class)), flavour.of(Boxed.class)))
+                .as("0 was not written")
+                .containsExactly(CONFLICT);
+    }
+
+    private static void widens(Codec<?> narrow, Codec<?> wide, String common, String beyond) {
+        Described old = described(narrow);
+        Described now = described(wide);
+        assertThat(kinds(old, wide)).containsExactly(ADDITION);
+        assertThat(kinds(now, narrow)).containsExactly(CONFLICT);
+        assertThat(now.lossAt(json(common), old.shape())).isEmpty();
+        assertThat(now.lossAt(json(beyond), old.shape()).map(Change::kind)).contains(LOST_VALUE);
+    }
+
+    @Test
+    void partWithADeserializerOfItsOwnNeverConflicts() {
+        Described old = described(JsonCodec.of(new GenericType<Box<String>>() {}));
+
+        assertThat(kinds(old, JsonCodec.of(new GenericType<Box<JsonDifferentialTest.Money>>() {})))
+                .isEmpty();
+        assertThat(Descriptions.of(Codec.TEXT)).isEmpty();
+        assertThat(Descriptions.of(Flavour.JACKSON_2_PLAIN_MAPPER.of(Runnable.class)))
+                .isEmpty();
+    }
+
+    @Test
+    void bothJacksonsGiveTheSameBytes() {
+        // The annotations of jackson-databind count for only one of them.
+        Set<Class<?>> different = Set.of(JsonDifferentialTest.Deserializers.class, JsonDifferentialTest.Named.class);
+        Stream<Class<?>> types = Stream.concat(
+                JsonDifferentialTest.values().map(Object::getClass),
+                Stream.of(JsonChangeTest.New.class, JsonChangeTest.Made.class, Month.class, byte[].class));
+        assertThat(types.filter(type -> !different.contains(type)))
+                .allSatisfy(type -> assertThat(
+                                described(Flavour.JACKSON_3.of(type)).shape().toUtf8())
+                        .isEqualTo(described(JsonCodec.of(type)).shape().toUtf8()));
+    }
+
+    @Test
+    void storedFormStaysTheSame() {
+        assertThat(described(JsonCodec.of(int[].class)).shape())
+                .isEqualTo(ProtobufCodecTest.hex(
+                        "01 00000002 05 00044c697374 0000 00000001 0007636f6e74656e74 00 00000001 0000"
+                                + " 01 0003696e74 0003696e74 00000000"));
     }
 }

@@ -25,7 +25,7 @@ class ProtobufCodecTest {
     private final Codec<Value> values = ProtobufCodec.of(Value.getDefaultInstance());
     private final ProtobufCodec<Type> types = ProtobufCodec.of(Type.getDefaultInstance());
 
-    private static Bytes hex(String digits) {
+    static Bytes hex(String digits) {
         return Bytes.wrap(HexFormat.of().parseHex(digits.replace(" ", "")));
     }
 

@@ -8,19 +8,37 @@ import org.jspecify.annotations.Nullable;
  * act. A method of {@code Codec} could not: applications wrap these codecs in their own, which call only {@code decode}.
  */
 public final class CommandScope {
-    private static final ThreadLocal<@Nullable Boolean> ENTERED = new ThreadLocal<>();
+    private enum Purpose {
+        CHECK,
+        READ
+    }
+
+    private static final ThreadLocal<@Nullable Purpose> ENTERED = new ThreadLocal<>();
 
     private CommandScope() {}
 
     /** Runs code that reads a command. */
     public static <T> T read(Supplier<T> decoder) {
-        Boolean outer = ENTERED.get();
-        ENTERED.set(true);
+        return enter(Purpose.READ, decoder);
+    }
+
+    /** Runs code that checks a command before the log, which may refuse more than a replay. */
+    public static <T> T check(Supplier<T> decoder) {
+        return isEntered() ? decoder.get() : enter(Purpose.CHECK, decoder);
+    }
+
+    private static <T> T enter(Purpose purpose, Supplier<T> decoder) {
+        Purpose outer = ENTERED.get();
+        ENTERED.set(purpose);
         try {
             return decoder.get();
         } finally {
             ENTERED.set(outer);
         }
+    }
+
+    static boolean isCheck() {
+        return ENTERED.get() == Purpose.CHECK;
     }
 
     static boolean isEntered() {

@@ -129,12 +129,12 @@ final class Comparison {
         });
     }
 
-    private static boolean isField(Node owner, String name) {
+    static boolean isField(Node owner, String name) {
         return owner.reads(name) && !owner.has(name, Role.ALIAS);
     }
 
     /** The name of a field and its aliases. */
-    static List<String> namesOf(Node owner, String field) {
+    private static List<String> namesOf(Node owner, String field) {
         List<String> names = new ArrayList<>(List.of(field));
         owner.parts().forEach((name, part) -> {
             if (part.role() == Role.ALIAS && part.detail().equals(field)) {

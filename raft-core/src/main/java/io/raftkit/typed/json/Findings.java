@@ -13,6 +13,8 @@ import java.util.Set;
  * @param unwritableKeys keys of maps whose {@code toString()}, which the mapper would write, does not read back
  * @param hasNewFields whether a field has {@code Since}, and so may be missing
  * @param unreadable the reasons for which fields or subtypes can be read only while they are unused
+ * @param hollow classes with fields of which the mapper can set none
+ * @param hasBitSets whether it meets a {@code BitSet} for which the mapper has no format
  */
 record Findings(
         Set<Class<?>> untagged,
@@ -20,11 +22,14 @@ record Findings(
         Set<Member> getters,
         Set<Class<?>> unwritableKeys,
         boolean hasNewFields,
-        List<String> unreadable) {
-    static final Findings NONE = new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false, List.of());
+        List<String> unreadable,
+        List<String> hollow,
+        boolean hasBitSets) {
+    static final Findings NONE =
+            new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false, List.of(), List.of(), false);
 
     Findings withoutGetters() {
-        return new Findings(untagged, subtypes, Set.of(), unwritableKeys, hasNewFields, unreadable);
+        return new Findings(untagged, subtypes, Set.of(), unwritableKeys, hasNewFields, unreadable, hollow, hasBitSets);
     }
 
     static IllegalArgumentException unwritable(Object key) {

@@ -30,6 +30,7 @@ final class Format<T> {
     private final Mapper mapper;
     private final boolean isStrict;
     private final List<String> unreadable;
+    private final List<String> hollow;
 
     /** Also writes the methods of records that look like getters; null if there are none. */
     private final @Nullable Mapper withGetters;
@@ -50,6 +51,7 @@ final class Format<T> {
         this.withGetters = found.getters().isEmpty() ? null : legacy.with(additions.with(found.withoutGetters()));
         this.isStrict = additions.isStrict();
         this.unreadable = found.unreadable();
+        this.hollow = found.hollow();
         // Only now do all subtypes have names, which may collide.
         if (!TypeAnalysis.of(mapper.shape(type), additions).untagged().isEmpty()) {
             throw new IllegalArgumentException("JSON cannot be read back: " + name + " contains a sealed type, and the"
@@ -70,12 +72,28 @@ final class Format<T> {
         if (value == null) {
             throw new IllegalArgumentException("a " + name + " must not be null");
         }
-        Bytes plain = write(mapper, value);
-        Bytes encoded = withGetters == null ? plain : withNeededGetters(withGetters, value, plain);
+        Bytes encoded = Omissions.encode(value, this::write, this::readOrNull);
         if (!unreadable.isEmpty() && readOrNull(encoded) == null) {
             throw unwritable(String.join(". ", unreadable), null);
         }
+        if (!hollow.isEmpty() && !comesBack(value)) {
+            throw unwritable(
+                    "Jackson cannot set the fields of " + String.join(", ", hollow)
+                            + ", which would come back empty. Use a record, or add setters or a @JsonCreator",
+                    null);
+        }
         return encoded;
+    }
+
+    private boolean comesBack(T value) {
+        Bytes encoded = write(value);
+        T read = readOrNull(encoded);
+        return read != null && (value.equals(read) || encoded.equals(write(read)));
+    }
+
+    private Bytes write(T value) {
+        Bytes plain = write(mapper, value);
+        return withGetters == null ? plain : withNeededGetters(withGetters, value, plain);
     }
 
     private Bytes write(Mapper writer, T value) {
@@ -126,15 +144,52 @@ final class Format<T> {
     }
 
     Read<T> read(Bytes encoded, boolean ignoresUnknown) {
-        Supplier<Read<T>> read = () -> readHere(encoded, (owner, field) -> ignoresUnknown);
-        return isStrict ? read.get() : withEnoughStack(encoded, read);
+        BiPredicate<Class<?>, String> ignores = (owner, field) -> ignoresUnknown;
+        return isStrict ? readShallow(encoded, ignores) : readAtAnyDepth(encoded, ignores);
+    }
+
+    Read<T> readAtAnyDepth(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
+        return withEnoughStack(encoded, () -> readHere(encoded, ignores));
+    }
+
+    /** What this format loses of a value. */
+    Losses losses(Bytes encoded) {
+        try {
+            Tree tree = mapper.parse(encoded);
+            return withEnoughStack(encoded, () -> new Losses(tree, schema(), schema()));
+        } catch (JsonFailure e) {
+            throw unreadable(e.getMessage(), e.getCause());
+        }
+    }
+
+    void refuseFractions(Bytes encoded) {
+        Set<String> places = mayHaveFraction(encoded) ? losses(encoded).fractions() : Set.of();
+        if (!places.isEmpty()) {
+            throw unreadable(String.join(" and ", places) + " must be a whole number", null);
+        }
+    }
+
+    /** Looks outside strings for a point or a negative exponent, to spare most commands a second parse. */
+    private static boolean mayHaveFraction(Bytes encoded) {
+        boolean isInText = false;
+        for (int i = 0; i < encoded.length(); i++) {
+            byte each = encoded.at(i);
+            if (each == '\\') {
+                i++;
+            } else if (each == '"') {
+                isInText = !isInText;
+            } else if (!isInText && (each == '.' || (each == '-' && i > 0 && (encoded.at(i - 1) | 0x20) == 'e'))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the JSON has a field that only the other format knows. */
     boolean findsFieldOf(Format<T> other, Bytes encoded) {
         AtomicBoolean isFound = new AtomicBoolean();
         try {
-            var unused = readHere(encoded, (owner, field) -> {
+            var unused = readShallow(encoded, (owner, field) -> {
                 isFound.set(other.writtenNames(owner).contains(field));
                 return !isFound.get();
             });
@@ -144,12 +199,20 @@ final class Format<T> {
         }
     }
 
-    private Read<T> readHere(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
+    private Read<T> readShallow(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
         try {
-            if (isStrict && isTooDeep(encoded)) {
+            if (isTooDeep(encoded)) {
                 throw unreadable(
                         TOO_DEEP + ". For deeper commands, use Codec.of(json::encode, json::decodeLegacy)", null);
             }
+            return readHere(encoded, ignores);
+        } catch (JsonFailure e) {
+            throw unreadable(e.getMessage(), e.getCause());
+        }
+    }
+
+    private Read<T> readHere(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
+        try {
             Reading reading = new Reading(this::writtenNames, ignores);
             T value = present(reading.read(mapper, type, encoded));
             return new Read<>(value, reading.version());

@@ -1,6 +1,7 @@
 package io.raftkit.typed.json;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -27,14 +28,16 @@ import org.jspecify.annotations.Nullable;
 /** A mapper of Jackson 2. */
 public final class Jackson2Mapper extends Mapper {
     private final ObjectMapper json;
+    private final boolean isUnlimited;
 
-    private Jackson2Mapper(ObjectMapper json) {
+    private Jackson2Mapper(ObjectMapper json, boolean isUnlimited) {
+        this.isUnlimited = isUnlimited;
         this.json = json;
     }
 
     /** A user's mapper, which is never changed. */
     public static Mapper of(ObjectMapper json) {
-        return new Jackson2Mapper(json);
+        return new Jackson2Mapper(json, false);
     }
 
     /** The mapper that reads commands below feature level 2. Its settings must not change. */
@@ -44,7 +47,7 @@ public final class Jackson2Mapper extends Mapper {
         if (raw.isSealed()) {
             builder.addMixIn(raw, Named.class).registerSubtypes(raw.getPermittedSubclasses());
         }
-        return new Jackson2Mapper(builder.build());
+        return new Jackson2Mapper(builder.build(), false);
     }
 
     /** {@code ObjectMapper.copy()} refuses subclasses that do not override it. */
@@ -63,7 +66,22 @@ public final class Jackson2Mapper extends Mapper {
 
     @Override
     Mapper copy() {
-        return new Jackson2Mapper(new Copy(json));
+        return new Jackson2Mapper(new Copy(json), isUnlimited);
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // only factories of JSON can be rebuilt
+    Mapper unlimited() {
+        ObjectMapper copy = new Copy(json);
+        JsonFactory parsers = copy.getFactory();
+        parsers.setStreamReadConstraints(parsers.streamReadConstraints()
+                .rebuild()
+                .maxNameLength(Integer.MAX_VALUE)
+                .maxStringLength(Integer.MAX_VALUE)
+                .maxNumberLength(Integer.MAX_VALUE)
+                .build());
+        parsers.disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW);
+        return new Jackson2Mapper(copy, true);
     }
 
     @Override
@@ -93,7 +111,7 @@ public final class Jackson2Mapper extends Mapper {
                 }
             }
         }
-        return new Jackson2Mapper(copy);
+        return new Jackson2Mapper(copy, isUnlimited);
     }
 
     @Override
@@ -149,7 +167,7 @@ public final class Jackson2Mapper extends Mapper {
             // Set on the mapper, it would also apply to the part that a deserializer reads.
             ObjectReader reader =
                     json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-            return isText(encoded) ? reader.readValue(encoded.toUtf8()) : reader.readValue(encoded.asInputStream());
+            return isText(encoded) ? reader.readValue(text(encoded)) : reader.readValue(encoded.asInputStream());
         } catch (IOException | RuntimeException e) {
             throw failure(e);
         }
@@ -188,7 +206,11 @@ public final class Jackson2Mapper extends Mapper {
     }
 
     private JsonParser parser(Bytes encoded) throws IOException {
-        return isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream());
+        return isText(encoded) ? json.createParser(text(encoded)) : json.createParser(encoded.asInputStream());
+    }
+
+    private String text(Bytes encoded) {
+        return isUnlimited ? withPlainSurrogates(encoded) : encoded.toUtf8();
     }
 
     private boolean isText(Bytes encoded) {

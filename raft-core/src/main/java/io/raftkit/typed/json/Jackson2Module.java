@@ -17,6 +17,8 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
+import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
@@ -33,9 +35,13 @@ import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
 import io.raftkit.typed.Since;
 import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Installs {@link Additions} in Jackson 2. */
@@ -51,6 +57,9 @@ final class Jackson2Module extends SimpleModule {
         additions.values().forEach(this::addValues);
         additions.keys().forEach(this::addKeys);
         additions.types().unwritableKeys().forEach(this::refuseKeys);
+        if (additions.types().hasBitSets()) {
+            addBitSets();
+        }
         setDeserializerModifier(new VersionedTypes());
     }
 
@@ -60,6 +69,7 @@ final class Jackson2Module extends SimpleModule {
         if (additions.optionals()) {
             Jackson2Optionals.addTo(context);
         }
+        context.addBeanSerializerModifier(new NewFields());
         context.insertAnnotationIntrospector(new Rules());
         if (additions.isStrict()) {
             context.addDeserializationProblemHandler(new UnknownFields());
@@ -97,6 +107,21 @@ final class Jackson2Module extends SimpleModule {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
                 return scalar.read(key);
+            }
+        });
+    }
+
+    private void addBitSets() {
+        addSerializer(BitSet.class, new JsonSerializer<BitSet>() {
+            @Override
+            public void serialize(BitSet bits, JsonGenerator out, SerializerProvider context) throws IOException {
+                context.defaultSerializeValue(BitSets.write(bits), out);
+            }
+        });
+        addDeserializer(BitSet.class, new JsonDeserializer<BitSet>() {
+            @Override
+            public BitSet deserialize(JsonParser in, DeserializationContext context) throws IOException {
+                return BitSets.read(context.readValue(in, Object.class));
             }
         });
     }
@@ -159,7 +184,7 @@ final class Jackson2Module extends SimpleModule {
 
         @Override
         public JsonInclude.Value findPropertyInclusion(Annotated annotated) {
-            return since(annotated) > 0 ? Versions.unlessUnset(annotated.getRawType()) : JsonInclude.Value.empty();
+            return since(annotated) > 0 ? Versions.ALWAYS : JsonInclude.Value.empty();
         }
 
         @Override
@@ -173,6 +198,49 @@ final class Jackson2Module extends SimpleModule {
                 throw Versions.unsupported(member.getMember());
             }
             return new VersionedField(Versions.fixed(since(member)));
+        }
+    }
+
+    /** Lets {@link Omissions} decide about the fields with a version. */
+    private static final class NewFields extends BeanSerializerModifier {
+        @Override
+        public List<BeanPropertyWriter> changeProperties(
+                SerializationConfig config, BeanDescription type, List<BeanPropertyWriter> fields) {
+            fields.replaceAll(field -> {
+                int version = since(field.getMember());
+                return version == 0
+                        ? field
+                        : new NewFieldWriter(
+                                field,
+                                field.getFullName(),
+                                Omissions.NewField.of(
+                                        type.getBeanClass(),
+                                        field.getName(),
+                                        version,
+                                        field.getType().isPrimitive()));
+            });
+            return fields;
+        }
+    }
+
+    private static final class NewFieldWriter extends BeanPropertyWriter {
+        private final Omissions.NewField field;
+
+        NewFieldWriter(BeanPropertyWriter original, PropertyName name, Omissions.NewField field) {
+            super(original, name);
+            this.field = field;
+        }
+
+        @Override
+        protected BeanPropertyWriter _new(PropertyName name) {
+            return new NewFieldWriter(this, name, field);
+        }
+
+        @Override
+        public void serializeAsField(Object owner, JsonGenerator out, SerializerProvider context) throws Exception {
+            if (!field.isLeftOut(get(owner))) {
+                super.serializeAsField(owner, out, context);
+            }
         }
     }
 

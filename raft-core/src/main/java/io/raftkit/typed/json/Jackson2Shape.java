@@ -238,7 +238,7 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
                                     .map(PropertyName::getSimpleName)
                                     .toList(),
                             isRequired,
-                            field.getType().isPrimitive() && Jackson2Module.since(field.getMember()) > 0));
+                            Jackson2Module.since(field.getMember()) > 0));
         });
         all.keySet().removeAll(ignoredNames());
         return all;
@@ -302,14 +302,11 @@ record Jackson2Shape(ObjectMapper json, JavaType type) implements Shape {
     @Override
     public @Nullable String tagging() throws JsonFailure {
         try {
-            TypeSerializer tags = tags();
+            var tags = json.getDeserializationConfig().findTypeDeserializer(type);
             if (tags == null
-                    || tags.getTypeIdResolver() == null
+                    || tags.getTypeInclusion() == null
                     || !Shape.isStandard(tags.getTypeIdResolver())
-                    || json.getDeserializationConfig()
-                                    .findTypeDeserializer(type)
-                                    .getDefaultImpl()
-                            != null) {
+                    || tags.getDefaultImpl() != null) {
                 return null;
             }
             return taggingBy(tags.getTypeIdResolver().getMechanism(), tags.getTypeInclusion(), tags.getPropertyName());

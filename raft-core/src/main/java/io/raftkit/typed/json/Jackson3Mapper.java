@@ -11,6 +11,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JacksonSerializable;
@@ -39,14 +40,18 @@ public final class Jackson3Mapper extends Mapper {
     /** The mapper to which additions are made. */
     private final ObjectMapper origin;
 
-    private Jackson3Mapper(ObjectMapper json, ObjectMapper origin) {
+    /** Replaces the mapper's own factory, which cannot be changed. */
+    private final @Nullable TokenStreamFactory parsers;
+
+    private Jackson3Mapper(ObjectMapper json, ObjectMapper origin, @Nullable TokenStreamFactory parsers) {
+        this.parsers = parsers;
         this.json = json;
         this.origin = origin;
     }
 
     /** A user's mapper. */
     public static Mapper of(ObjectMapper json) {
-        return new Jackson3Mapper(json, json);
+        return new Jackson3Mapper(json, json, null);
     }
 
     /** Reads like {@link Jackson2Mapper#standard}, so that a log replays alike after a change of Jackson. */
@@ -60,7 +65,7 @@ public final class Jackson3Mapper extends Mapper {
             builder.addMixIn(raw, Named.class).registerSubtypes(raw.getPermittedSubclasses());
         }
         ObjectMapper full = builder.build();
-        return new Jackson3Mapper(full.rebuild().addModule(unsupported).build(), full);
+        return new Jackson3Mapper(full.rebuild().addModule(unsupported).build(), full, null);
     }
 
     private static <T> void refuse(SimpleModule module, Class<T> type) {
@@ -93,6 +98,23 @@ public final class Jackson3Mapper extends Mapper {
     }
 
     @Override
+    Mapper unlimited() {
+        TokenStreamFactory own = json.tokenStreamFactory();
+        return new Jackson3Mapper(
+                json,
+                origin,
+                own.rebuild()
+                        .streamReadConstraints(own.streamReadConstraints()
+                                .rebuild()
+                                .maxNameLength(Integer.MAX_VALUE)
+                                .maxStringLength(Integer.MAX_VALUE)
+                                .maxNumberLength(Integer.MAX_VALUE)
+                                .build())
+                        .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+                        .build());
+    }
+
+    @Override
     Mapper with(Additions additions) {
         MapperBuilder<?, ?> copy = origin.rebuild();
         copy.addModule(new Jackson3Module(additions, origin.deserializationConfig()))
@@ -121,7 +143,8 @@ public final class Jackson3Mapper extends Mapper {
                 });
             }
         }
-        return of(copy.build());
+        ObjectMapper built = copy.build();
+        return new Jackson3Mapper(built, built, parsers);
     }
 
     @Override
@@ -176,6 +199,11 @@ public final class Jackson3Mapper extends Mapper {
             // Set on the mapper, it would also apply to the part that a deserializer reads.
             ObjectReader reader =
                     json.readerFor(json.constructType(type)).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+            if (parsers != null) {
+                try (JsonParser in = parser(encoded)) {
+                    return reader.readValue(in);
+                }
+            }
             return isText(encoded) ? reader.readValue(encoded.toUtf8()) : reader.readValue(encoded.asInputStream());
         } catch (RuntimeException e) {
             throw failure(e);
@@ -215,6 +243,12 @@ public final class Jackson3Mapper extends Mapper {
     }
 
     private JsonParser parser(Bytes encoded) {
+        if (parsers != null) {
+            var context = json._deserializationContext();
+            return isText(encoded)
+                    ? parsers.createParser(context, withPlainSurrogates(encoded))
+                    : parsers.createParser(context, encoded.asInputStream());
+        }
         return isText(encoded) ? json.createParser(encoded.toUtf8()) : json.createParser(encoded.asInputStream());
     }
 

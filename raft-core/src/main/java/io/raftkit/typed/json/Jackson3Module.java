@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.raftkit.typed.Since;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -55,12 +56,16 @@ final class Jackson3Module extends SimpleModule {
             addValues(Scalar.MONTH);
         }
         setSerializerModifier(new FieldNamedType());
+        if (additions.types().hasBitSets()) {
+            addBitSets();
+        }
         setDeserializerModifier(new VersionedTypes());
     }
 
     @Override
     public void setupModule(SetupContext context) {
         super.setupModule(context);
+        context.addSerializerModifier(new NewFields());
         context.insertAnnotationIntrospector(new Rules());
         if (additions.isStrict()) {
             context.addHandler(new UnknownFields());
@@ -98,6 +103,21 @@ final class Jackson3Module extends SimpleModule {
             @Override
             public Object deserializeKey(String key, DeserializationContext context) {
                 return scalar.read(key);
+            }
+        });
+    }
+
+    private void addBitSets() {
+        addSerializer(BitSet.class, new ValueSerializer<BitSet>() {
+            @Override
+            public void serialize(BitSet bits, JsonGenerator out, SerializationContext context) {
+                context.writeValue(out, BitSets.write(bits));
+            }
+        });
+        addDeserializer(BitSet.class, new ValueDeserializer<BitSet>() {
+            @Override
+            public BitSet deserialize(JsonParser in, DeserializationContext context) {
+                return BitSets.read(context.readValue(in, Object.class));
             }
         });
     }
@@ -157,7 +177,7 @@ final class Jackson3Module extends SimpleModule {
 
         @Override
         public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
-            return since(annotated) > 0 ? Versions.unlessUnset(annotated.getRawType()) : JsonInclude.Value.empty();
+            return since(annotated) > 0 ? Versions.ALWAYS : JsonInclude.Value.empty();
         }
 
         @Override
@@ -191,6 +211,56 @@ final class Jackson3Module extends SimpleModule {
                     }
                     : field);
             return fields;
+        }
+    }
+
+    /** Lets {@link Omissions} decide about the fields with a version. */
+    private static final class NewFields extends ValueSerializerModifier {
+        @Override
+        public List<BeanPropertyWriter> changeProperties(
+                SerializationConfig config, BeanDescription.Supplier type, List<BeanPropertyWriter> fields) {
+            fields.replaceAll(field -> {
+                int version = since(field.getMember());
+                return version == 0
+                        ? field
+                        : new NewFieldWriter(
+                                field,
+                                field.getFullName(),
+                                Omissions.NewField.of(
+                                        type.getBeanClass(),
+                                        field.getName(),
+                                        version,
+                                        field.getType().isPrimitive()));
+            });
+            return fields;
+        }
+    }
+
+    private static final class NewFieldWriter extends BeanPropertyWriter {
+        private final Omissions.NewField field;
+
+        NewFieldWriter(BeanPropertyWriter original, PropertyName name, Omissions.NewField field) {
+            super(original, name);
+            this.field = field;
+        }
+
+        @Override
+        protected BeanPropertyWriter _new(PropertyName name) {
+            return new NewFieldWriter(this, name, field);
+        }
+
+        @Override
+        public void serializeAsProperty(Object owner, JsonGenerator out, SerializationContext context)
+                throws Exception {
+            if (!field.isLeftOut(get(owner))) {
+                super.serializeAsProperty(owner, out, context);
+            }
+        }
+
+        /** See {@link FieldNamedType}. */
+        @Override
+        public boolean wouldConflictWithName(PropertyName name) {
+            return !getName().equals("type") && super.wouldConflictWithName(name);
         }
     }
 

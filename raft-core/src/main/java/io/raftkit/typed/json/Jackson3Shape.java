@@ -235,7 +235,7 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
                                     .map(PropertyName::getSimpleName)
                                     .toList(),
                             isRequired,
-                            field.getType().isPrimitive() && Jackson3Module.since(field.getMember()) > 0));
+                            Jackson3Module.since(field.getMember()) > 0));
         });
         all.keySet().removeAll(ignoredNames());
         return all;
@@ -299,11 +299,11 @@ record Jackson3Shape(ObjectMapper json, JavaType type) implements Shape {
     @Override
     public @Nullable String tagging() throws JsonFailure {
         try {
-            TypeSerializer tags = tags();
+            var tags = json._deserializationContext().findTypeDeserializer(type);
             if (tags == null
-                    || tags.getTypeIdResolver() == null
+                    || tags.getTypeInclusion() == null
                     || !Shape.isStandard(tags.getTypeIdResolver())
-                    || json._deserializationContext().findTypeDeserializer(type).getDefaultImpl() != null) {
+                    || tags.getDefaultImpl() != null) {
                 return null;
             }
             return taggingBy(tags.getTypeIdResolver().getMechanism(), tags.getTypeInclusion(), tags.getPropertyName());

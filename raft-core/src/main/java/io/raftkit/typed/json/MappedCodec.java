@@ -2,6 +2,7 @@ package io.raftkit.typed.json;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.Described;
+import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.json.Format.Read;
 import java.lang.reflect.Type;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   lenient    like strict, but with its own leniency       all but commands
  *   legacy     the given one itself                         all but commands; alone for those below feature level 2
  * </pre>
+ *
+ * <p>A snapshot that these refuse is tried without Jackson's limits of length, and then with {@link SnapshotFields}.
  */
 public final class MappedCodec<T> implements Codec<T> {
     private final Type type;
@@ -31,6 +34,9 @@ public final class MappedCodec<T> implements Codec<T> {
     // Threads that race create equal ones.
     private volatile @Nullable Format<T> strict;
     private volatile @Nullable Format<T> lenient;
+    private volatile @Nullable MappedCodec<T> unlimited;
+
+    private final SnapshotFields snapshotFields = new SnapshotFields();
 
     private MappedCodec(Type type, Mapper mapper, Supplier<Additions> additions, boolean mayChange) {
         this.type = type;
@@ -102,24 +108,72 @@ public final class MappedCodec<T> implements Codec<T> {
         return format;
     }
 
+    private MappedCodec<T> unlimited() {
+        MappedCodec<T> codec = unlimited;
+        if (codec == null) {
+            codec = new MappedCodec<>(type, mapper.unlimited(), additions, false);
+            unlimited = codec;
+        }
+        return codec;
+    }
+
     @Override
     public Bytes encode(T value) {
+        return SnapshotScope.current() == null
+                ? write(value)
+                : either(() -> write(value), () -> unlimited().write(value));
+    }
+
+    private Bytes write(T value) {
         return either(() -> strict().encode(value), () -> lenient().encode(value));
     }
 
     @Override
     public T decode(Bytes encoded) {
-        return read(encoded, codec -> codec.readValue(encoded, false)).value();
+        return decode(encoded, false);
+    }
+
+    private T decode(Bytes encoded, boolean ignoresUnknown) {
+        try {
+            return exactly(encoded, codec -> codec.readValue(encoded, ignoresUnknown))
+                    .value();
+        } catch (IllegalArgumentException refusal) {
+            SnapshotScope scope = SnapshotScope.current();
+            if (scope == null || CommandScope.isEntered()) {
+                throw refusal;
+            }
+            return unlimited().readSnapshot(encoded, ignoresUnknown, scope).value();
+        }
+    }
+
+    private Read<T> readSnapshot(Bytes encoded, boolean ignoresUnknown, SnapshotScope scope) {
+        try {
+            return readValue(encoded, ignoresUnknown);
+        } catch (IllegalArgumentException refusal) {
+            return strict().readAtAnyDepth(
+                            encoded,
+                            snapshotFields.accept(strict().losses(encoded).unknown(), scope, refusal));
+        }
     }
 
     @Override
     public T decodeEarlier(Bytes encoded) {
-        return read(encoded, codec -> codec.readValue(encoded, true)).value();
+        return decode(encoded, true);
     }
 
     @Override
     public int check(Bytes encoded) {
-        return read(encoded, codec -> codec.strict().read(encoded, false)).version();
+        return CommandScope.check(() -> exactly(encoded, codec -> codec.strict().read(encoded, false)))
+                .version();
+    }
+
+    /** Jackson reads 5.99 as 5 for a whole number. Only a check refuses that: logs and states may have such values. */
+    private Read<T> exactly(Bytes encoded, Function<MappedCodec<T>, Read<T>> reader) {
+        Read<T> read = read(encoded, reader);
+        if (CommandScope.isCheck()) {
+            strict().refuseFractions(encoded);
+        }
+        return read;
     }
 
     /** Reads by this codec or the initial one. One that has other names than the JSON would lose those fields. */

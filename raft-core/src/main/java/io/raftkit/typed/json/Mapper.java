@@ -3,6 +3,7 @@ package io.raftkit.typed.json;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.raftkit.model.Bytes;
 import java.lang.reflect.Type;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** An {@code ObjectMapper} of either Jackson. */
@@ -14,11 +15,21 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     /** Only in input of this length may a text exceed Jackson's limit, which is checked when the text is read. */
     static final int LONG_TEXT_BYTES = 1 << 20;
 
+    /** An escaped backslash, which may precede a "u", or an escaped surrogate. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|u([dD]\\p{XDigit}{3}))");
+
     Mapper() {}
+
+    /** The JSON with surrogates in place of their escapes. Only so does Jackson read half of a pair in a key. */
+    static String withPlainSurrogates(Bytes encoded) {
+        return ESCAPE.matcher(encoded.toUtf8())
+                .replaceAll(escape ->
+                        escape.group(1) == null ? "$0" : Character.toString(Integer.parseInt(escape.group(1), 16)));
+    }
 
     /**
      * Whether the JSON may have an escaped surrogate, as Jackson writes for an emoji. Some versions refuse that in a
-     * key when they parse bytes, but none when it parses text.
+     * key when they parse bytes, but only half of a pair when they parse text.
      */
     static boolean hasEscapedSurrogate(Bytes encoded) {
         for (int i = 0; i + 2 < encoded.length(); i++) {
@@ -34,6 +45,9 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
 
     /** A copy with the same settings. */
     abstract Mapper copy();
+
+    /** A copy that reads all keys, and texts and numbers of any length. */
+    abstract Mapper unlimited();
 
     /** A copy with the additions. If they are strict, it refuses unknown fields, types and enum constants. */
     abstract Mapper with(Additions additions);

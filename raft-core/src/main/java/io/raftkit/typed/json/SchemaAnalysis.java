@@ -32,7 +32,7 @@ final class SchemaAnalysis {
     /** The detail of a record that can also be created from a single value. */
     static final String CONVERTS = "converts";
 
-    /** The detail of a primitive field that is not written while it is 0 or false. */
+    /** The detail of a field that is not written while it is unset. */
     static final String SPARSE = "sparse";
 
     private final Schema.Builder types = new Schema.Builder();
@@ -59,7 +59,7 @@ final class SchemaAnalysis {
         return types.add(identity, () -> {
             try {
                 return description.get();
-            } catch (JsonFailure | RuntimeException e) {
+            } catch (JsonFailure | RuntimeException | LinkageError e) {
                 return Node.OPAQUE; // Jackson refuses the type, which does no harm while no value has it
             }
         });

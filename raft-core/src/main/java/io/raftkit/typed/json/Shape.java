@@ -27,7 +27,7 @@ interface Shape {
      * A field that is read.
      *
      * @param type null if the field's annotations say how it is read
-     * @param isSparse whether it is a primitive that is not written while it is 0 or false
+     * @param isSparse whether it is left out while it is unset
      */
     record Property(@Nullable Shape type, List<String> aliases, boolean isRequired, boolean isSparse) {}
 

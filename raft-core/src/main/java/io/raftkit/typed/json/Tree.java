@@ -63,6 +63,14 @@ record Tree(String name, Token token, String text, List<Tree> children) {
         }
     }
 
+    boolean isEmpty() {
+        return switch (token) {
+            case OBJECT, ARRAY, NULL -> children.isEmpty();
+            case TEXT -> text.isEmpty();
+            case NUMBER, BOOLEAN -> text.equals("0") || text.equals("0.0") || text.equals("false");
+        };
+    }
+
     boolean isScalar() {
         return token != Token.OBJECT && token != Token.ARRAY;
     }

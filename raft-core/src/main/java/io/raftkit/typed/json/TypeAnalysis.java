@@ -7,6 +7,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -38,6 +39,8 @@ final class TypeAnalysis {
     private final Set<Member> getters = new HashSet<>();
     private final Set<Class<?>> unwritableKeys = new HashSet<>();
     private final List<String> unreadable = new ArrayList<>();
+    private final List<String> hollow = new ArrayList<>();
+    private boolean hasBitSets;
     private boolean hasNewFields;
 
     private TypeAnalysis(Additions additions) {
@@ -58,7 +61,9 @@ final class TypeAnalysis {
                 analysis.getters,
                 analysis.unwritableKeys,
                 analysis.hasNewFields,
-                analysis.unreadable);
+                analysis.unreadable,
+                analysis.hollow,
+                analysis.hasBitSets);
     }
 
     private void visit(Shape shape, String place) {
@@ -197,8 +202,21 @@ final class TypeAnalysis {
                             each.getParameterCount() == 0 && each.getName().matches("(get|is).+"))
                     .filter(each -> !accessors.contains(each))
                     .forEach(getters::add);
+        } else if (hasState(raw) && shape.properties().isEmpty() && !shape.hasOwnFormat()) {
+            if (raw == BitSet.class) {
+                hasBitSets = true;
+            } else {
+                hollow.add(raw.getName());
+            }
         }
         shape.fields().forEach((name, field) -> visitPart(() -> visit(field, raw.getSimpleName() + "." + name)));
+    }
+
+    private static boolean hasState(@Nullable Class<?> type) {
+        return type != null
+                && (hasState(type.getSuperclass())
+                        || Arrays.stream(type.getDeclaredFields())
+                                .anyMatch(each -> !Modifier.isStatic(each.getModifiers())));
     }
 
     private static IllegalArgumentException refusedByJackson(String place, JsonFailure failure) {

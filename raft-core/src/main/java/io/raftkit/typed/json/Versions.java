@@ -2,13 +2,18 @@ package io.raftkit.typed.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkit.typed.Since;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
+import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -26,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 record Versions(int type, Map<String, Integer> constants) {
     static final Set<Class<?>> OPTIONALS =
             Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
+
+    /** Replaces the inclusion of a field with a version, about which {@link Omissions} decides. */
+    static final JsonInclude.Value ALWAYS = JsonInclude.Value.construct(Include.ALWAYS, Include.ALWAYS);
 
     static Versions of(Class<?> type) {
         Map<String, Integer> constants = new HashMap<>();
@@ -53,7 +61,7 @@ record Versions(int type, Map<String, Integer> constants) {
     /**
      * The version of the field that Jackson reads or writes through a member.
      *
-     * @param parameter the index of the parameter, if the member is a constructor
+     * @param parameter the index of the parameter, if the member is a constructor or a factory
      * @param merged the annotation that Jackson has found, which in some versions misses those of record components
      */
     static int ofField(@Nullable Member member, int parameter, @Nullable Since merged) {
@@ -61,12 +69,21 @@ record Versions(int type, Map<String, Integer> constants) {
             return value(merged);
         }
         RecordComponent[] components = member.getDeclaringClass().getRecordComponents();
-        if (member instanceof Constructor<?> constructor) {
+        if (parameter >= 0 && member instanceof Executable creator) {
             Object[] canonical =
                     Arrays.stream(components).map(RecordComponent::getType).toArray();
-            return parameter >= 0 && Arrays.equals(canonical, constructor.getParameterTypes())
-                    ? value(components[parameter].getAnnotation(Since.class))
-                    : 0;
+            if (creator instanceof Constructor<?> && Arrays.equals(canonical, creator.getParameterTypes())) {
+                return value(components[parameter].getAnnotation(Since.class));
+            }
+            Parameter given = creator.getParameters()[parameter];
+            String name = plainName(given, given.getName());
+            return Arrays.stream(components)
+                    .filter(each ->
+                            plainName(each.getAccessor(), each.getName()).equals(name)
+                                    || each.getName().equals(given.getName()))
+                    .mapToInt(each -> value(each.getAnnotation(Since.class)))
+                    .max()
+                    .orElse(0);
         }
         return Arrays.stream(components)
                 .filter(each -> each.getName().equals(member.getName()))
@@ -74,10 +91,11 @@ record Versions(int type, Map<String, Integer> constants) {
                 .sum();
     }
 
-    /** Leaves out a field of this type while it is null, an empty optional, 0 or false. */
-    static JsonInclude.Value unlessUnset(Class<?> type) {
-        Include reference = OPTIONALS.contains(type) ? Include.NON_EMPTY : Include.NON_NULL;
-        return JsonInclude.Value.construct(type.isPrimitive() ? Include.NON_DEFAULT : reference, Include.ALWAYS);
+    /** A name in JSON, without the differences that naming strategies make. */
+    private static String plainName(AnnotatedElement element, String implicit) {
+        JsonProperty explicit = element.getAnnotation(JsonProperty.class);
+        String name = explicit == null || explicit.value().isEmpty() ? implicit : explicit.value();
+        return name.replaceAll("[-_.]", "").toLowerCase(Locale.ROOT);
     }
 
     static IllegalArgumentException unsupported(Member member) {
