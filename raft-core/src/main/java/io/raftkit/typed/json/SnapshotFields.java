@@ -6,12 +6,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides which unknown fields of a hand-written snapshot are ignored. Its shape is not recorded. */
 final class SnapshotFields {
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotFields.class);
 
     /**
      * A field that its record does not have.
@@ -50,11 +48,13 @@ final class SnapshotFields {
             ignored.add(name);
         }
         if (reported.addAll(ignored)) {
-            LOG.warn(
-                    "a snapshot of application version {} has the fields {}, which version {} lacks and ignores",
-                    scope.versionInForce(),
-                    ignored,
-                    scope.ownVersion());
+            // Not in a field: the codecs work without slf4j outside a node.
+            LoggerFactory.getLogger(SnapshotFields.class)
+                    .warn(
+                            "a snapshot of version {} has the fields {}, which version {} lacks and ignores",
+                            scope.versionInForce(),
+                            ignored,
+                            scope.ownVersion());
         }
         return (owner, name) -> ignored.contains(owner.getSimpleName() + "." + name);
     }
