@@ -1,5 +1,6 @@
 package io.raftkit.coordination;
 
+import io.raftkit.RaftNode;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +17,9 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +77,7 @@ public final class CoordinationSimulation implements LongConsumer {
             }
             machines.all.stream().filter(machine -> !machine.isUp()).forEach(Machines.Machine::start);
             awaitTurns(machines.all);
+            passOverAFullDisk();
             endApplications(machines.all.get(0));
 
             isOver = false;
@@ -100,6 +104,37 @@ public final class CoordinationSimulation implements LongConsumer {
             var unused = coordination.closeAsync();
         }
 
+        /**
+         * A follower renews its sessions but applies nothing. One with a short timeout gives up the lock that it is
+         * granted meanwhile. One with a long timeout gets its lock afterwards, although a snapshot replaces the event.
+         */
+        private void passOverAFullDisk() {
+            Machines.Machine sick = machines.follower();
+            RaftNode node =
+                    machines.all.get(sick == machines.all.get(0) ? 1 : 0).node();
+            Coordination healthy = Coordination.on(node, OUTAGE);
+            Coordination hasty = Coordination.on(sick.node(), TIMEOUT);
+            Coordination patient = Coordination.on(sick.node(), OUTAGE);
+            List<Held> held = List.of(
+                    machines.get(healthy.lock("a/kept").acquireAsync()),
+                    machines.get(healthy.lock("b/kept").acquireAsync()));
+            List<Acquisition> waiting = List.of(
+                    hasty.lock("a/kept").request(true), patient.lock("b/kept").request(true));
+            await("the queues", () -> waiting.stream().allMatch(Acquisition::wasQueued));
+
+            sick.fillDisk(OUTAGE);
+            await(
+                    "the lag",
+                    () -> node.status().lastApplied() > sick.node().status().lastApplied() + 30);
+            held.forEach(Held::close);
+            await(
+                    "the lock of a process with a full disk",
+                    healthy.lock("a/kept").acquireAsync().thenAccept(Held::close)::isDone);
+            sick.makeRoom();
+            await("its locks after the disk has room", () -> waiting.stream().allMatch(Acquisition::isDone));
+            List.of(healthy, hasty, patient).forEach(each -> machines.get(each.closeAsync()));
+        }
+
         private void check() {
             if (!violation.isEmpty()) {
                 throw new AssertionError(violation + "\n  seed " + seed);
@@ -114,11 +149,17 @@ public final class CoordinationSimulation implements LongConsumer {
 
         private void awaitTurns(List<Machines.Machine> of) {
             Map<String, Integer> before = Map.copyOf(turns);
+            await(
+                    "turns of every application",
+                    () -> of.stream()
+                            .allMatch(each -> turns.getOrDefault(each.id, 0) > before.getOrDefault(each.id, 0) + 2));
+        }
+
+        private void await(String what, BooleanSupplier condition) {
             try {
-                machines.await("turns of every application", () -> {
+                machines.await(what, () -> {
                     check();
-                    return of.stream()
-                            .allMatch(each -> turns.getOrDefault(each.id, 0) > before.getOrDefault(each.id, 0) + 2);
+                    return condition.getAsBoolean();
                 });
             } catch (AssertionError e) {
                 violated("Liveness", String.valueOf(e.getMessage()));
@@ -165,7 +206,7 @@ public final class CoordinationSimulation implements LongConsumer {
                 return;
             }
             machine.pauseBetweenClocks(machines.upTo(100));
-            switch (machines.random.nextInt(9)) {
+            switch (machines.random.nextInt(10)) {
                 case 0 -> machine.crash();
                 case 1 -> machine.pause(machines.upTo(9_000));
                 case 2 -> machine.suspend(machines.upTo(9_000));
@@ -183,6 +224,7 @@ public final class CoordinationSimulation implements LongConsumer {
                             .filter(Machines.Machine::isRunning)
                             .filter(each -> each.node().status().isLeader())
                             .forEach(leader -> leader.pause(machines.upTo(9_000)));
+                case 7 -> machine.fillDisk(machines.upTo(9_000));
                 default -> {
                     var unused = machine.node().transferLeadership();
                 }
@@ -242,9 +284,11 @@ public final class CoordinationSimulation implements LongConsumer {
             if (isOver) {
                 return;
             }
-            CompletableFuture<Held> wanted = lock.acquireAsync();
-            if (machines.random.nextInt(4) == 0) {
-                machine.later(machines.upTo(2_000), () -> wanted.cancel(false));
+            Acquisition wanted = lock.request(true);
+            switch (machines.random.nextInt(8)) {
+                case 0, 1 -> machine.later(machines.upTo(2_000), () -> wanted.cancel(false));
+                case 2 -> machine.later(machines.upTo(2_000), wanted::stopWaiting);
+                default -> {}
             }
             Runnable next = () -> useForever(machine, name, lock, permits);
             whenDone(wanted, (held, failure) -> {
@@ -343,7 +387,10 @@ public final class CoordinationSimulation implements LongConsumer {
         private <T> void whenDone(CompletableFuture<T> future, BiConsumer<T, @Nullable Throwable> callback) {
             var unused = future.whenComplete((result, failure) -> {
                 Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                if (cause != null && !(cause instanceof RaftException || cause instanceof CancellationException)) {
+                if (cause != null
+                        && !(cause instanceof RaftException
+                                || cause instanceof CancellationException
+                                || cause instanceof TimeoutException)) {
                     violated("No Unexpected Error", "a request failed with " + cause);
                 }
                 try {
