@@ -202,11 +202,13 @@ class DeclaredStateUpgradeTest {
                 cluster.get(cluster.node("n1").administration().backup())) {
             cluster.restore(Restore.as(GroupId.DEFAULT, VirtualCluster.endpoint(id)), backup);
         }
-        return state(cluster.start(
+        RaftNode restored = cluster.start(
                 id,
                 node -> node.members(id + "=" + id)
                         .stateMachine(PROTOCOL.stateMachine(new Holder<>(initial)))
-                        .applicationVersion(2)));
+                        .applicationVersion(2));
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(4));
+        return state(restored);
     }
 
     @Test
