@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftAccess;
+import io.raftkit.RaftNode;
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.VirtualCluster;
