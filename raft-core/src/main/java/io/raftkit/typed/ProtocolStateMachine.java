@@ -10,6 +10,7 @@ import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.json.Omissions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,6 +30,8 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     private final Answering<?, ?> answering;
     private final CommandReader<C> commands;
     private final TypedStateMachine<C, Q, R> machine;
+    private final @Nullable Described stateType;
+    private volatile boolean isStateHidden;
     private long lostResults;
     private boolean isDescribed;
     private @Nullable Described commandType;
@@ -38,6 +41,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
         this.protocol = protocol;
         this.commands = new CommandReader<>(protocol.commands());
         this.machine = machine;
+        this.stateType = DeclaredStateMachine.typeOf(machine).orElse(null);
     }
 
     /** Not in the constructor: the application may configure its mapper until the node starts. */
@@ -52,7 +56,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public Optional<Described> stateType() {
-        return Optional.empty();
+        return Optional.ofNullable(stateType);
     }
 
     @Override
@@ -114,7 +118,9 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public Capture capture() {
-        return machine.capture();
+        Capture capture = machine.capture();
+        isStateHidden = stateType == null && capture instanceof DeclaredStateMachine.Captured;
+        return capture;
     }
 
     @Override
@@ -129,6 +135,14 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public List<Risk> risks() {
-        return commands.risks();
+        List<Risk> risks = new ArrayList<>(commands.risks());
+        if (isStateHidden) {
+            risks.add(new Risk(
+                    Risk.Kind.SETUP,
+                    machine.getClass().getName() + " wraps a DeclaredStateMachine, so the cluster cannot record"
+                            + " the shape of its state. Pass that to Protocol.stateMachine itself,"
+                            + " and wrap the result"));
+        }
+        return risks;
     }
 }
