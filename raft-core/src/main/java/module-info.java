@@ -36,6 +36,9 @@ module io.raftkit.core {
             io.raftkit.client;
     exports io.raftkit.runtime.identity to
             io.raftkit.server;
+    exports io.raftkit.runtime.request to
+            io.raftkit.client,
+            io.raftkit.server;
     exports io.raftkit.runtime.session to
             io.raftkit.server;
     exports io.raftkit.runtime.state to

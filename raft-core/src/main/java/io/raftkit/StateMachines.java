@@ -11,6 +11,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -202,6 +204,17 @@ public final class StateMachines implements StateMachine {
         return address == null
                 ? part(first).machine().query(query)
                 : part(address).machine().query(address.contentOf(query));
+    }
+
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        if (query.equals(Names.PROBE)) {
+            return Optional.empty();
+        }
+        Address address = Address.in(query);
+        return address == null
+                ? part(first).machine().captureQuery(query)
+                : part(address).machine().captureQuery(address.contentOf(query));
     }
 
     @Override

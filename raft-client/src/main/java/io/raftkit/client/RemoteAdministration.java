@@ -10,6 +10,7 @@ import io.raftkit.client.call.AnyServerCall;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.RemoteBackup;
 import io.raftkit.client.call.SingleCall;
+import io.raftkit.client.protocol.ExecutingQueries;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
@@ -46,26 +47,24 @@ public final class RemoteAdministration implements Administration {
 
     /** Describes a server. Fails with {@code UnreachableException} at once if it does not run. */
     public CompletableFuture<ServerReport> report(NodeId server) {
-        return askOnce(server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReports.decode(reply.body()));
+        return askOnce(server, ExecutingQueries.STATUS_REQUEST, reply -> ServerReports.decode(reply.body()));
     }
 
     /** The versions of a server; empty if it runs a release before 0.4.0. Fails like {@link #report}. */
     public CompletableFuture<Optional<ServerVersions>> versions(NodeId server) {
-        return askOnce(
-                server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReports.decodeVersions(reply.body()));
+        return askOnce(server, ExecutingQueries.STATUS_REQUEST, reply -> ServerReports.decodeVersions(reply.body()));
     }
 
     /** The risks of a server; none if it runs a release before 0.4.0. Fails like {@link #report}. */
     public CompletableFuture<List<Risk>> risks(NodeId server) {
-        return askOnce(
-                server, Frame.request(Kind.STATUS, Bytes.EMPTY), reply -> ServerReports.decodeRisks(reply.body()));
+        return askOnce(server, ExecutingQueries.STATUS_REQUEST, reply -> ServerReports.decodeRisks(reply.body()));
     }
 
     @Override
     public CompletableFuture<NodeStatus> status() {
         return AnyServerCall.ask(
                 calls,
-                Frame.request(Kind.STATUS, Bytes.EMPTY),
+                ExecutingQueries.STATUS_REQUEST,
                 reply -> ServerReports.decode(reply.body()).status());
     }
 

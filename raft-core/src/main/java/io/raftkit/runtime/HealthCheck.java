@@ -13,6 +13,8 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.request.PendingReads;
+import io.raftkit.runtime.request.ReadQueue;
 import io.raftkit.runtime.state.StateTrust;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -38,6 +40,7 @@ final class HealthCheck {
     private final Lifecycle lifecycle;
     private final Availability availability;
     private final Applier applier;
+    private final ReadQueue reads;
     private final Peers peers;
     private final ReplicaComparison comparison;
     private final SnapshotInstaller installer;
@@ -55,6 +58,7 @@ final class HealthCheck {
             Lifecycle lifecycle,
             Availability availability,
             Applier applier,
+            PendingReads reads,
             Peers peers,
             ReplicaComparison comparison,
             SnapshotInstaller installer,
@@ -66,6 +70,7 @@ final class HealthCheck {
         this.lifecycle = lifecycle;
         this.availability = availability;
         this.applier = applier;
+        this.reads = reads.queue();
         this.peers = peers;
         this.comparison = comparison;
         this.installer = installer;
@@ -193,7 +198,10 @@ final class HealthCheck {
             problems.add(problem(Cause.RESTORING, true, "is restoring a snapshot"));
         } else if (!stalls.applyLoop().isZero()) {
             String what = "has waited " + text(stalls.applyLoop())
-                    + " for its state machine, or a callback of a future, to return";
+                    + " for its state machine, or a callback of a future, to return"
+                    + reads.timeInQuery()
+                            .map(time -> ": one query has run for " + text(time))
+                            .orElse("");
             problems.add(problem(Cause.STATE_MACHINE_HUNG, true, what));
         }
     }

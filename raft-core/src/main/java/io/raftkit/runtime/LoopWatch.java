@@ -3,6 +3,7 @@ package io.raftkit.runtime;
 import io.raftkit.spi.EventLoop;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ final class LoopWatch {
     private final EventLoop watched;
     private final EventLoop other;
     private final long turnNanos;
+    private final LongSupplier progress;
     private final Consumer<@Nullable Throwable> onHeldUp;
     private volatile @Nullable Thread thread;
     private volatile boolean hasAnswered;
@@ -23,24 +25,36 @@ final class LoopWatch {
     /** Turns without an answer. Used on the other loop. */
     private int turns;
 
-    /** Calls {@code onHeldUp} on the {@code other} loop, once for each task that takes longer than {@code limit}. */
-    LoopWatch(EventLoop watched, EventLoop other, Duration limit, Consumer<@Nullable Throwable> onHeldUp) {
+    private long seenProgress;
+
+    /** Watches the loop {@code watched}; see {@link WatchedLoop} for the rest. */
+    private LoopWatch(
+            EventLoop watched,
+            EventLoop other,
+            Duration limit,
+            LongSupplier progress,
+            Consumer<@Nullable Throwable> onHeldUp) {
         this.watched = watched;
         this.other = other;
+        this.progress = progress;
         this.turnNanos = limit.toNanos() / TURNS;
         this.onHeldUp = onHeldUp;
     }
 
-    /** Starts a watch, unless the loop has one of its own. */
-    static void start(EventLoop watched, EventLoop other, Duration limit, Consumer<@Nullable Throwable> onHeldUp) {
-        if (watched instanceof WatchedLoop ofHost) {
-            ofHost.watch(limit, onHeldUp);
-        } else {
-            new LoopWatch(watched, other, limit, onHeldUp).start();
-        }
+    /** The loop itself if it has a watch of its own; otherwise a watch that reports on the {@code other} loop. */
+    static Starter of(EventLoop watched, EventLoop other) {
+        return watched instanceof WatchedLoop ofHost
+                ? ofHost::watch
+                : (limit, progress, onHeldUp) -> new LoopWatch(watched, other, limit, progress, onHeldUp).start();
     }
 
-    void start() {
+    /** See {@link WatchedLoop#watch(Duration, LongSupplier, Consumer)}. */
+    interface Starter {
+        void start(Duration limit, LongSupplier progress, Consumer<@Nullable Throwable> onHeldUp);
+    }
+
+    private void start() {
+        seenProgress = progress.getAsLong();
         hasAnswered = false;
         turns = 0;
         watched.execute(this::answer);
@@ -57,7 +71,11 @@ final class LoopWatch {
             start();
             return;
         }
-        if (++turns == TURNS) {
+        long present = progress.getAsLong();
+        if (present != seenProgress) {
+            seenProgress = present;
+            turns = 0;
+        } else if (++turns == TURNS) {
             Thread heldUp = thread;
             onHeldUp.accept(heldUp == null ? null : new ThreadStack(heldUp));
         }

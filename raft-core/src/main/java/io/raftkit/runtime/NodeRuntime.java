@@ -252,27 +252,16 @@ public final class NodeRuntime implements AutoCloseable {
     /** Watches the loops that run application code from the disk loop, which runs none. */
     private void watch(NodeComponent started, NodeLoops loops) {
         Duration limit = settings.config().electionTimeout();
-        LoopWatch.start(loops.apply(), loops.disk(), limit, stack -> applyingIsHeldUp(started, stack));
+        new ApplyWatch(settings, early, started).start();
         if (!ports.listener().equals(NodeListener.NONE)) {
             EventReporter reporter = early.reporter();
-            LoopWatch.start(reporter.loop(), loops.disk(), limit, reporter::listenerIsHeldUp);
+            LoopWatch.of(reporter.loop(), loops.disk()).start(limit, () -> 0, reporter::listenerIsHeldUp);
         }
     }
 
     private void warnOfSetup(String warning) {
         LOG.warn("{} {}", settings, warning);
         early.risks().begin(warning, Risk.Kind.SETUP, settings + " " + warning);
-    }
-
-    /** Commands are committed meanwhile, but clients get no results, so a leader hands over its leadership. */
-    private void applyingIsHeldUp(NodeComponent started, @Nullable Throwable stack) {
-        if (early.lifecycle().isRunning() && !started.applier().isRestoring()) {
-            early.reporter().applyingIsHeldUp(stack);
-            started.healthWatch().resume();
-            if (early.availability().isLeader()) {
-                var unused = started.changes().transferLeadership(null, false);
-            }
-        }
     }
 
     /** Ends the work of a node that has failed. Its stores and loops stay open until {@link #close}. */

@@ -8,6 +8,7 @@ import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ final class RiskCheck {
     private final EarlyParts early;
     private final MemberRisks members;
     private final Gauges gauges;
+    private final PendingReads reads;
 
     private final OtherClusters otherClusters;
 
@@ -33,6 +35,7 @@ final class RiskCheck {
             EarlyParts early,
             MemberRisks members,
             Gauges gauges,
+            PendingReads reads,
             DamageWatch damage,
             NodePorts ports,
             ReplicaComparison comparison,
@@ -42,6 +45,7 @@ final class RiskCheck {
         this.early = early;
         this.members = members;
         this.gauges = gauges;
+        this.reads = reads;
         this.damage = damage;
         this.ports = ports;
         this.comparison = comparison;
@@ -54,6 +58,7 @@ final class RiskCheck {
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         risks.addAll(damage.risks());
+        risks.addAll(reads.queue().risks());
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }

@@ -44,6 +44,9 @@ final class ThreadLoop implements EventLoop, Runnable {
     private volatile boolean isClosed;
     private long timerCount;
 
+    /** Whether the last task has added one. Long work continues that way, and must not keep timers waiting. */
+    private boolean isContinued;
+
     ThreadLoop(String name) {
         this(name, new ConcurrentLinkedQueue<>());
     }
@@ -63,7 +66,9 @@ final class ThreadLoop implements EventLoop, Runnable {
             return;
         }
         tasks.add(task);
-        if (isParked.get()) {
+        if (isCurrentThread()) {
+            isContinued = true;
+        } else if (isParked.get()) {
             wake();
         } else if (!isStarted.get()) {
             start();
@@ -115,7 +120,8 @@ final class ThreadLoop implements EventLoop, Runnable {
     }
 
     private void runTasks() {
-        for (int i = 0; i < TASKS_BETWEEN_TIMERS; i++) {
+        isContinued = false;
+        for (int i = 0; i < TASKS_BETWEEN_TIMERS && !isContinued; i++) {
             Runnable task = tasks.poll();
             if (task == null) {
                 return;

@@ -376,6 +376,8 @@ public final class ClientSession {
         sent.command.attemptFailed(failure);
         if (failure instanceof OutcomeUnknownException) {
             window.narrow();
+        } else if (failure instanceof OverloadedException overload && overload.isBacklog()) {
+            window.throttle(sent.command);
         }
         if (sent.command.isGivenUp) {
             var unused = window.withdraw(sent.command);

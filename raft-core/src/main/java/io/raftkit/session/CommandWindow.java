@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandWindow {
     private static final int MAX_PENDING = 16_000;
+    private static final int MIN_REACH_COMMANDS = 32;
     private static final long MIN_REACH_BYTES = 256 << 10;
     private static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -39,6 +40,9 @@ final class CommandWindow {
 
     /** A command is sent only if it begins within so many bytes of the first pending one. */
     private long reachBytes = UNLIMITED;
+
+    /** The same in commands, which also limits new ones. It is lower after the leader has refused one for its backlog. */
+    private long reachCommands = MAX_PENDING;
 
     private long addedBytes;
     private long pendingBytes;
@@ -115,7 +119,7 @@ final class CommandWindow {
 
     /** Whether the command fits. An empty window takes a command of any length. */
     boolean hasRoomFor(Bytes command, long maxBytes) {
-        return pending.isEmpty() || (pendingBytes + command.length() <= maxBytes && pending.size() < MAX_PENDING);
+        return pending.isEmpty() || (pendingBytes + command.length() <= maxBytes && pending.size() < reachCommands);
     }
 
     /** Gives the command the next sequence number, and queues it for sending. */
@@ -146,8 +150,18 @@ final class CommandWindow {
     }
 
     boolean hasSendable() {
-        return !unsent.isEmpty()
-                && (pending.isEmpty() || unsent.getFirst().offset - pending.getFirst().offset < reachBytes);
+        return !unsent.isEmpty() && (pending.isEmpty() || isInReach(unsent.getFirst(), pending.getFirst()));
+    }
+
+    private boolean isInReach(Command next, Command first) {
+        return next.offset - first.offset < reachBytes && next.sequence - first.sequence < reachCommands;
+    }
+
+    /** Notes that the leader had room only for the commands before this one. */
+    void throttle(Command refused) {
+        if (!refused.isDecided) {
+            reachCommands = Math.min(reachCommands, Math.max(MIN_REACH_COMMANDS, refused.sequence - oldest()));
+        }
     }
 
     /** Notes that an attempt has ended with an unknown outcome. */
@@ -156,12 +170,13 @@ final class CommandWindow {
     }
 
     boolean isNarrowed() {
-        return reachBytes != UNLIMITED;
+        return reachBytes != UNLIMITED || reachCommands < MAX_PENDING;
     }
 
     /** Notes a prompt answer, so that the reach doubles with each round trip. */
     void widen(Command answered, long maxBytes) {
-        reachBytes += answered.bytes.length();
+        reachCommands = Math.min(MAX_PENDING, reachCommands + 1);
+        reachBytes += reachBytes == UNLIMITED ? 0 : answered.bytes.length();
         if (reachBytes > maxBytes) {
             reachBytes = UNLIMITED;
         }
@@ -183,7 +198,9 @@ final class CommandWindow {
         while (!pending.isEmpty() && pending.getFirst().isDecided) {
             pendingBytes -= pending.removeFirst().bytes.length();
         }
-        if (!pending.isEmpty()) {
+        if (pending.isEmpty()) {
+            reachCommands = MAX_PENDING;
+        } else {
             pending.getFirst().previous = null;
         }
     }

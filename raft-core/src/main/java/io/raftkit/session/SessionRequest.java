@@ -103,6 +103,11 @@ public sealed interface SessionRequest {
         return !encoded.isEmpty() && encoded.at(0) == OPEN;
     }
 
+    /** Whether the encoded request has a command for the state machine. */
+    static boolean hasCommand(Bytes encoded) {
+        return !encoded.isEmpty() && (encoded.at(0) == APPLY || encoded.at(0) == APPLY_PREPARED);
+    }
+
     /** The encoded form. */
     default Bytes encode() {
         if (this instanceof Apply apply) {

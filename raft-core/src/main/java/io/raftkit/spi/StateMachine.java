@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
@@ -46,6 +47,19 @@ public interface StateMachine {
 
     /** Answers a query without changing the state. An exception fails that query only. */
     Bytes query(Bytes query);
+
+    /**
+     * Answers a slow query in two steps, so that it holds up no commands: this method takes an immutable view of the
+     * present state, and must be fast; the result computes the answer on another thread. The consistency is that of
+     * {@link #query}. Called first for every query; an exception fails that query only.
+     *
+     * <p>A wrapper passes the call on. Behind one that does not, {@link #query} gets all queries.
+     *
+     * @return empty, as by default, to let {@link #query} answer
+     */
+    default Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        return Optional.empty();
+    }
 
     /**
      * Captures the present state. This must be fast, because the node applies nothing meanwhile. The capture is written

@@ -6,9 +6,11 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.ResultLostException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.StateMachine;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -42,7 +44,7 @@ import java.util.function.Supplier;
 public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> results) {
     /** The state machine for a node. It is a {@link DurableStateMachine} if {@code machine} is durable. */
     public StateMachine stateMachine(TypedStateMachine<C, Q, R> machine) {
-        return stateMachine(machine, ownQueries(), machine::query);
+        return stateMachine(machine, ownQueries(), machine::query, machine::captureQuery);
     }
 
     /**
@@ -52,7 +54,20 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
      */
     public <P, A> StateMachine stateMachine(
             TypedStateMachine<C, Q, R> machine, Queries<P, A> queries, Function<P, A> answer) {
-        ProtocolStateMachine.Answering<P, A> answering = new ProtocolStateMachine.Answering<>(queries, answer);
+        return stateMachine(machine, queries, answer, query -> Optional.empty());
+    }
+
+    /**
+     * Like {@link #stateMachine(TypedStateMachine, Queries, Function)}, with slow queries in two steps.
+     *
+     * @param capture is called instead of {@link TypedStateMachine#captureQuery}, by the same rules
+     */
+    public <P, A> StateMachine stateMachine(
+            TypedStateMachine<C, Q, R> machine,
+            Queries<P, A> queries,
+            Function<P, A> answer,
+            Function<P, Optional<QueryCapture<A>>> capture) {
+        ProtocolStateMachine.Answering<P, A> answering = new ProtocolStateMachine.Answering<>(queries, answer, capture);
         return machine instanceof DurableTypedStateMachine<C, Q, R> durable
                 ? new DurableProtocolStateMachine<>(this, durable, answering)
                 : new ProtocolStateMachine<>(this, machine, answering);

@@ -2,11 +2,13 @@ package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -16,20 +18,21 @@ import org.slf4j.LoggerFactory;
 class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolStateMachine.class);
 
-    /** The codecs of queries, and the function that answers them. */
-    record Answering<P, A>(Queries<P, A> codecs, Function<P, A> answer) {}
+    /** The codecs of queries, and the functions that answer them. */
+    record Answering<P, A>(
+            Queries<P, A> codecs, Function<P, A> answer, Function<P, Optional<QueryCapture<A>>> capture) {}
 
     private final Protocol<C, Q, R> protocol;
-    private final Answering<?, ?> answering;
+    private final TypedQueries<?, ?> queries;
     private final CommandReader<C> commands;
     private final TypedStateMachine<C, Q, R> machine;
     private long lostResults;
 
     ProtocolStateMachine(Protocol<C, Q, R> protocol, TypedStateMachine<C, Q, R> machine, Answering<?, ?> answering) {
-        this.answering = answering;
         this.protocol = protocol;
         this.commands = new CommandReader<>(protocol.commands());
         this.machine = machine;
+        this.queries = new TypedQueries<>(answering, commands);
     }
 
     @Override
@@ -66,12 +69,12 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
 
     @Override
     public Bytes query(Bytes query) {
-        return query(answering, query);
+        return queries.answer(query);
     }
 
-    private <P, A> Bytes query(Answering<P, A> by, Bytes query) {
-        P decoded = commands.exclusively(() -> by.codecs.query(query));
-        return done(by.codecs.answers(), by.answer.apply(decoded));
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        return queries.capture(query);
     }
 
     /** The codecs may share a serializer that is not thread-safe, so no check runs meanwhile. */

@@ -1,10 +1,12 @@
 package io.raftkit.typed;
 
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 
 /**
  * A {@link StateMachine} whose commands, queries and results are values. The same rules apply. Its state is on the
@@ -20,6 +22,11 @@ public interface TypedStateMachine<C, Q, R> {
 
     /** Answers a query without changing the state. See {@link StateMachine#query}. */
     R query(Q query);
+
+    /** Answers a slow query in two steps; empty to let {@link #query} answer. See {@link StateMachine#captureQuery}. */
+    default Optional<QueryCapture<R>> captureQuery(Q query) {
+        return Optional.empty();
+    }
 
     /** Captures the present state. See {@link StateMachine#capture}. */
     Capture capture();

@@ -33,6 +33,12 @@ abstract class Call {
     /** The checks of the connection since the request was written. */
     int checksWaited;
 
+    /** Whether the server has reported that it executes this query. */
+    boolean isExecuting;
+
+    /** Whether this attempt or an earlier one was taken from a server that left it waiting. */
+    boolean wasAbandoned;
+
     Call(Frame request, long deadline, @Nullable GroupAttachment target) {
         this.request = request;
         this.deadline = deadline;

@@ -6,6 +6,7 @@ import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.protocol.ClientHandshake;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.client.protocol.ClientHandshake.Welcome;
+import io.raftkit.client.protocol.ExecutingQueries;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
@@ -296,9 +297,21 @@ public final class GroupAttachment {
         return !mayBeReading || silentChecks >= StallDetector.LONGEST_PATIENCE;
     }
 
-    /** Fails the calls that another server can take. */
-    void abandon(String reason) {
-        end(Call::isMovable, call -> lost(call, reason));
+    /** Notes the {@link ExecutingQueries}. Without them, a query that holds up its second server counts as one. */
+    void executes(String text) {
+        for (Call call : sent.values()) {
+            call.isExecuting = ExecutingQueries.areNamedIn(text)
+                    ? ExecutingQueries.includes(text, call.number)
+                    : call.wasAbandoned && call.request.kind() == Kind.READ;
+        }
+    }
+
+    /** Fails the calls that another server can take. A live server keeps the queries that it executes. */
+    void abandon(String reason, boolean isLive) {
+        end(call -> call.isMovable() && !(isLive && call.isExecuting), call -> {
+            call.wasAbandoned = true;
+            return lost(call, reason);
+        });
     }
 
     /** Ends a call whose caller no longer waits, unless it has ended. */

@@ -1,5 +1,6 @@
 package io.raftkit.client.call;
 
+import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.RaftException;
@@ -66,13 +67,16 @@ abstract class RetriedCall extends Call {
         if (answer().isDone() || !mayRepeat(failure) || servers.nanoTime() + delay.toNanos() - deadline >= 0) {
             calls.fail(this, failure);
         } else {
-            again().sendAfter(delay);
+            RetriedCall next = again();
+            next.wasAbandoned = wasAbandoned;
+            next.sendAfter(delay);
         }
     }
 
     private boolean mayRepeat(RaftException failure) {
         boolean hadNoEffect = sentTo == null || failure instanceof NotLeaderException;
         return failure.retry() != RaftException.Retry.NEVER
+                && !Failure.forbidsRetry(failure)
                 && !servers.router().isGroupUnknown()
                 && (hadNoEffect || !request.kind().hasEffect());
     }

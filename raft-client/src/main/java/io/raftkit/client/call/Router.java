@@ -329,7 +329,7 @@ public final class Router {
             servers.log().info(server + ": " + stall.reason() + "; moving to " + stall.better());
             moveTo(stall.better());
         }
-        server.abandon(stall.reason());
+        server.abandon(stall.reason(), !server.isSilentFor(stalls.patience()));
     }
 
     /** Fails all calls, because the client is closed. */

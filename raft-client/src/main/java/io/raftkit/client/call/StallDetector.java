@@ -1,10 +1,9 @@
 package io.raftkit.client.call;
 
+import io.raftkit.client.protocol.ExecutingQueries;
 import io.raftkit.client.protocol.Frame;
-import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.ServerReports;
 import io.raftkit.error.RaftException;
-import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -192,7 +191,7 @@ final class StallDetector {
 
         Probe(GroupAttachment server) {
             super(
-                    Frame.request(Kind.STATUS, Bytes.EMPTY),
+                    ExecutingQueries.STATUS_REQUEST,
                     servers.nanoTime() + Duration.ofMinutes(1).toNanos(),
                     server);
             this.server = server;
@@ -206,6 +205,7 @@ final class StallDetector {
         @Override
         void answered(Frame reply) {
             probes.remove(server);
+            server.executes(reply.text());
             NodeStatus status = ServerReports.decode(reply.body()).status();
             // A first report may have waited for the connection, and is fresh all the same.
             (checksWaited <= checksSinceRound ? reports : round).put(server, status);

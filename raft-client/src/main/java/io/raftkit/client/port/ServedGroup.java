@@ -9,6 +9,7 @@ import io.raftkit.client.admin.Operation;
 import io.raftkit.client.admin.StateRepairs;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.client.protocol.ExecutingQueries;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
@@ -34,6 +35,7 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Published;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.Suffrage;
+import io.raftkit.runtime.request.IndexedAnswer;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import java.util.ArrayList;
@@ -55,7 +57,7 @@ final class ServedGroup {
     private final long attachment;
     private final RaftNode node;
     private final Map<Long, CompletableFuture<List<Published>>> followed = new HashMap<>();
-    private final Map<Long, CompletableFuture<Applied>> reads = new HashMap<>();
+    private final Map<Long, CompletableFuture<Bytes>> reads = new HashMap<>();
 
     /** The memory of this group's unanswered requests. */
     private long load;
@@ -176,7 +178,7 @@ final class ServedGroup {
                                 target.accept(answer(number, applied, failure == null ? null : ofCommand(failure))));
             case READ -> read(target, request);
             case EVENTS -> follow(target, request);
-            case STATUS -> target.accept(new Frame(Kind.ANSWER, number, 0, "", ServerReports.describe(node)));
+            case STATUS -> status(target, request);
             case MEMBERS, TRANSFER, SNAPSHOT ->
                 completedFuture(request)
                         .thenCompose(this::administer)
@@ -210,11 +212,36 @@ final class ServedGroup {
         }
     }
 
+    /**
+     * A client before 0.4.0 would conclude from the report that this server is stuck, and send its query to the next.
+     * So it gets the report after the answer.
+     */
+    private void status(Consumer<Frame> target, Frame request) {
+        List<Long> executing = reads.entrySet().stream()
+                .filter(each -> IndexedAnswer.isExecuting(each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        boolean isOldClient = request.value() == 0;
+        CompletableFuture.allOf(executing.stream()
+                        .filter(each -> isOldClient)
+                        .map(reads::get)
+                        .toArray(CompletableFuture<?>[]::new))
+                .handle((answered, failure) -> new Frame(
+                        Kind.ANSWER,
+                        request.number(),
+                        0,
+                        ExecutingQueries.encode(executing),
+                        ServerReports.describe(node)))
+                .exceptionally(failure -> Failure.encode(request.number(), failure))
+                .thenAccept(target);
+    }
+
     private void read(Consumer<Frame> target, Frame request) {
         long number = request.number();
-        CompletableFuture<Applied> read = node.read(request.body(), Consistency.parse(request.text()));
+        CompletableFuture<Bytes> read = node.query(request.body(), Consistency.parse(request.text()));
         reads.put(number, read);
-        read.whenComplete((applied, failure) -> target.accept(answer(number, applied, failure)));
+        IndexedAnswer.withIndex(read)
+                .whenComplete((applied, failure) -> target.accept(answer(number, applied, failure)));
     }
 
     private CompletableFuture<Applied> propose(Bytes encoded) {

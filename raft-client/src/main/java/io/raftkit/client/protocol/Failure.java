@@ -78,6 +78,8 @@ public enum Failure {
             value = tooLong.index();
         } else if (cause instanceof EventsDroppedException dropped) {
             value = dropped.keptAfter();
+        } else if (forbidsRetry(cause)) {
+            value = 1;
         }
         return new Frame(
                 Frame.Kind.FAILURE,
@@ -108,6 +110,12 @@ public enum Failure {
     public static RaftException needsUpgrade(String server) {
         return FailureCode.UNSUPPORTED.failure(server + " runs a release before 0.4.0, whose client port does not know"
                 + " this request: upgrade it, or use its HTTP port");
+    }
+
+    /** Whether a retry would only add to the work of a busy state machine. The frame then has the value 1. */
+    public static boolean forbidsRetry(Throwable failure) {
+        return (failure instanceof OverloadedException overload && overload.isBacklog())
+                || (failure instanceof ReadTimeoutException timeout && timeout.wasBegun());
     }
 
     /** A text that fits into a frame. */
@@ -144,9 +152,9 @@ public enum Failure {
             case STOPPED -> new UnreachableException(message); // the caller may wait for it, or ask another server
             case NO_LEADER -> new NotLeaderException(message, null);
             case UNKNOWN -> new OutcomeUnknownException(message);
-            case OVERLOADED -> new OverloadedException(message);
+            case OVERLOADED -> new OverloadedException(message, reply.value() != 0);
             case LOST -> new ProposalLostException(message);
-            case READ_TIMEOUT -> new ReadTimeoutException(message);
+            case READ_TIMEOUT -> new ReadTimeoutException(message, reply.value() != 0);
             case RESULT_TOO_LONG -> new ResultTooLongException(message, reply.value());
             case EXPIRED -> new SessionExpiredException(message);
             case DROPPED -> new EventsDroppedException(asked, reply.value());

@@ -47,7 +47,7 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
         FAILURE(7),
         /** The text is the id of the leader, empty if none is known, and the body the cluster as text. */
         LEADER(8),
-        /** Asks for a {@link ServerReport}. */
+        /** Asks for a {@link ServerReport}, and for the {@link ExecutingQueries}. */
         STATUS(9),
         /** Replaces the configuration at the index {@code value} with the body; with a text, see {@link Requests}. */
         MEMBERS(10),

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ final class Lane implements GroupLoop {
 
     private static final long TURN_NANOS = 1_000_000;
 
-    private record Watch(long limitNanos, Consumer<@Nullable Throwable> onHeldUp) {}
+    private record Watch(long limitNanos, LongSupplier progress, Consumer<@Nullable Throwable> onHeldUp) {}
 
     private final String name;
     private final String group;
@@ -131,8 +132,14 @@ final class Lane implements GroupLoop {
     }
 
     @Override
-    public void watch(Duration limit, Consumer<@Nullable Throwable> onHeldUp) {
-        watch = new Watch(limit.toNanos(), onHeldUp);
+    public void watch(Duration limit, LongSupplier progress, Consumer<@Nullable Throwable> onHeldUp) {
+        watch = new Watch(limit.toNanos(), progress, onHeldUp);
+    }
+
+    /** Changes while a long task makes progress. */
+    long progress() {
+        Watch present = watch;
+        return present == null ? 0 : present.progress().getAsLong();
     }
 
     /** Reports the present task if it has run for the watched time. Returns whether it did. */

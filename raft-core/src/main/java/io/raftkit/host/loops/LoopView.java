@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,7 +80,7 @@ final class LoopView implements GroupLoop {
 
     /** Does nothing: a task that blocks holds up all groups, and in virtual time none does. */
     @Override
-    public void watch(Duration limit, Consumer<@Nullable Throwable> onHeldUp) {}
+    public void watch(Duration limit, LongSupplier progress, Consumer<@Nullable Throwable> onHeldUp) {}
 
     @Override
     public boolean close(long mostNanos) {

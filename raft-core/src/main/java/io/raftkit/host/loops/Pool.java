@@ -219,6 +219,8 @@ final class Pool {
         // Used by the watch: the task that it saw last, and for how many ticks.
         long seenTask = -1;
         int ticks;
+        long seenProgress;
+        int progressTick;
         boolean isReported;
 
         Worker() {
@@ -311,7 +313,14 @@ final class Pool {
             if (current == null) {
                 return null;
             }
-            isReported = isReported || (ticks > 0 && current.reportIfHeldUp(ticks * TICK_NANOS));
+            long progress = current.progress();
+            if (ticks == 0 || progress != seenProgress) {
+                seenProgress = progress;
+                progressTick = ticks;
+                isReported = false;
+            } else if (!isReported) {
+                isReported = current.reportIfHeldUp((ticks - progressTick) * TICK_NANOS);
+            }
             Thread.State state = thread.getState();
             boolean waits = state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
             return waits || ticks >= BLOCKED_TICKS ? current : null;

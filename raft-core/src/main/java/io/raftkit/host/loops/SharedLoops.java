@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The event loops of a host and its groups. The raft loop comes from the transport. Each other loop of a group is a
- * {@link Lane} on one of three {@link Pool}s, so that disks and snapshots take no threads from state machines:
+ * {@link Lane} on one of four {@link Pool}s, so that slow work takes no threads from state machines:
  *
  * <pre>
  *   pool       loops
  *   apply      apply, events
  *   io         disk, bulk, commit
  *   snapshot   snapshot
+ *   query      query
  * </pre>
  *
  * <p>If the host is given event loops, as in a simulation, there are no pools: all groups share one loop of each kind.
@@ -41,6 +42,7 @@ public final class SharedLoops implements AutoCloseable {
     private final Pool apply;
     private final Pool io;
     private final Pool snapshot;
+    private final Pool query;
 
     /** The given loops, by purpose. */
     private final Map<String, EventLoop> shared = new ConcurrentHashMap<>();
@@ -55,6 +57,7 @@ public final class SharedLoops implements AutoCloseable {
         this.apply = new Pool(prefix + "-apply", limits.threads(), limits.maxThreads(), clock);
         this.io = new Pool(prefix + "-io", Math.max(MIN_IO_THREADS, limits.threads()), limits.maxThreads(), clock);
         this.snapshot = new Pool(prefix + "-snapshot", limits.maxSnapshots(), limits.maxThreads(), clock);
+        this.query = new Pool(prefix + "-query", limits.threads(), limits.maxThreads(), clock);
     }
 
     /** The loops of the host itself, with a thread each. */
@@ -78,6 +81,7 @@ public final class SharedLoops implements AutoCloseable {
     /** Call this after all views are closed. */
     @Override
     public void close() {
+        query.close();
         snapshot.close();
         apply.close();
         io.close();
@@ -92,6 +96,7 @@ public final class SharedLoops implements AutoCloseable {
         Pool pool = switch (purpose) {
             case "disk", "bulk", "commit" -> io;
             case "snapshot" -> snapshot;
+            case "query" -> query;
             default -> apply;
         };
         return new Lane(name, group, pool, clock);

@@ -90,6 +90,9 @@ public final class Applier {
     /** The entries after the last applied one, if their batch has ended early. */
     private List<LogEntry> restOfBatch = List.of();
 
+    /** Fewer while entries are slow. */
+    private int entriesBetweenChecks = ENTRIES_BETWEEN_CHECKS;
+
     /** Whether the state machine is noted as used. */
     private boolean isMachineUsed;
 
@@ -191,6 +194,9 @@ public final class Applier {
             return;
         }
         long applyNanos = loops.apply().nanoTime() - begun;
+        long fitting = BATCH_NANOS * entries.size() / Math.max(1, applyNanos);
+        entriesBetweenChecks = (int) Math.max(1, Math.min(ENTRIES_BETWEEN_CHECKS, fitting));
+        proposals.backlog().served(entries.size(), commitIndex - lastApplied, begun, begun + applyNanos);
         restOfBatch = entries.size() == batch.size() ? List.of() : batch.subList(entries.size(), batch.size());
         if (since != 0) {
             long nanos = loops.apply().nanoTime() - since;
@@ -214,7 +220,7 @@ public final class Applier {
     private int applyWithinTime(List<LogEntry> batch, long begun) {
         int count = 0;
         do {
-            int end = Math.min(batch.size(), count + ENTRIES_BETWEEN_CHECKS);
+            int end = Math.min(batch.size(), count + entriesBetweenChecks);
             applyAll(batch.subList(count, end));
             count = end;
         } while (count < batch.size()

@@ -5,6 +5,7 @@ import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.Transport;
 import jakarta.inject.Inject;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 
 /**
  * The event loops of a node, except the one that calls the listener. Their number, and the work that shares a loop, is
@@ -18,6 +19,7 @@ public final class NodeLoops {
     private final EventLoop commit;
     private final EventLoop apply;
     private final EventLoop raft;
+    private final IntFunction<EventLoop> queries;
     private final BooleanSupplier isOwnThread = this::deliversAnswers;
 
     @Inject
@@ -30,6 +32,7 @@ public final class NodeLoops {
         EventLoop ofApplication = settings.isNonBlocking() ? null : loops.open(settings + "-apply");
         raft = transport.openLoop(settings + "-raft").orElseGet(() -> loops.open(settings + "-raft"));
         apply = ofApplication == null ? raft : ofApplication;
+        queries = number -> loops.open(settings + "-" + number + "-query");
     }
 
     /** Steps the Raft core, if possible where its messages arrive. Its tasks never block. */
@@ -65,6 +68,11 @@ public final class NodeLoops {
     /** Makes the state of a durable state machine durable. */
     public EventLoop commit() {
         return commit;
+    }
+
+    /** Opens a further loop for the second step of queries; one task takes as long as one query. */
+    public EventLoop openForQueries(int number) {
+        return queries.apply(number);
     }
 
     /** Tells whether the caller runs on a loop that answers depend on, and so must not wait for one. */

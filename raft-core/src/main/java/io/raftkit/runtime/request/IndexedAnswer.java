@@ -23,4 +23,9 @@ public class IndexedAnswer extends RequestFuture<Bytes> {
     public static CompletableFuture<Applied> withIndex(CompletableFuture<Bytes> answer) {
         return map(answer, result -> new Applied(((IndexedAnswer) answer).index, result));
     }
+
+    /** Whether the state machine has begun the query of this answer, and its caller still waits. From any thread. */
+    public static boolean isExecuting(CompletableFuture<Bytes> answer) {
+        return answer instanceof Read read && read.isBegun() && !read.isDone();
+    }
 }

@@ -54,6 +54,10 @@ public final class PendingProposals {
     /** Heap bytes per request, besides the command: future, ids, message. */
     private static final long OVERHEAD_BYTES = 256;
 
+    /** Also the result of a forwarded proposal that is refused for this reason, which earlier releases ignore. */
+    private static final String BACKLOG =
+            "the leader gets commands faster than its state machine applies them: send fewer";
+
     /** The future of a client's command. One object a command: no further future is derived from it. */
     abstract static class Answer<T> extends EffectFuture<T> {
         Answer(BooleanSupplier isOwnThread) {
@@ -137,6 +141,7 @@ public final class PendingProposals {
     private final Deque<Batch> accepted = new ArrayDeque<>();
 
     private final PendingRequests<Request> requests;
+    private final Backlog backlog;
     private final NodeSettings settings;
     private final Inbox inbox;
     private final Peers peers;
@@ -163,6 +168,17 @@ public final class PendingProposals {
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
         this.requests = new PendingRequests<>(settings, loops);
+        this.backlog = new Backlog(settings.config().requestTimeout());
+    }
+
+    /** Limits the committed entries that wait for the state machine. */
+    public Backlog backlog() {
+        return backlog;
+    }
+
+    /** Requests that open, renew or end sessions pass: an overload must not cost a client its locks. */
+    private boolean exceedsBacklog(Bytes command, boolean isOfSession) {
+        return availability.isLeader() && (!isOfSession || SessionRequest.hasCommand(command)) && !backlog.admits();
     }
 
     /** Proposes a command of a client. */
@@ -199,6 +215,9 @@ public final class PendingProposals {
         if (!inbox.hasRoomForEntries()) {
             throw new OverloadedException(
                     settings + " has too many entries that wait for the disk: see memoryBytes in HostLimits");
+        }
+        if (exceedsBacklog(command, isOfSession)) {
+            throw new OverloadedException(BACKLOG, true);
         }
         long now = raft.nanoTime();
         synchronized (requests) {
@@ -240,6 +259,8 @@ public final class PendingProposals {
                 decide(proposal.id(), Outcome.TOO_LONG, 0, Bytes.EMPTY, null);
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
+            } else if (exceedsBacklog(proposal.command(), proposal.isOfSession())) {
+                decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(BACKLOG), null);
             } else if (inbox.hasRoomFor(proposal)) {
                 inbox.offer(proposal);
             } else {
@@ -382,6 +403,8 @@ public final class PendingProposals {
         Request request = requests.remove(id);
         if (request != null && outcome == Outcome.APPLIED) {
             request.answer().complete(index, result);
+        } else if (request != null && outcome == Outcome.OVERLOADED && !result.isEmpty()) {
+            request.answer().completeExceptionally(new OverloadedException(BACKLOG, true));
         } else if (request != null) {
             boolean isOfOpenSession = outcome == Outcome.UNSUPPORTED && !SessionRequest.opens(request.command());
             request.answer()

@@ -1,9 +1,6 @@
 package io.raftkit.runtime.request;
 
 import io.raftkit.consensus.Message;
-import io.raftkit.error.RaftException;
-import io.raftkit.error.ReadTimeoutException;
-import io.raftkit.machines.Names;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.NodeId;
@@ -15,17 +12,14 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.request.ReadBatch.Source;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.EventLoop;
-import io.raftkit.spi.StateMachine;
 import jakarta.inject.Inject;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -35,14 +29,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Queries of this node's clients. Each one first learns the index that the state must have applied: from the core
  * ({@code ReadReady}), from the leader in a message, or from the client itself. Then it waits on the apply loop until
- * that index is applied, and asks the state machine.
+ * that index is applied, and enters the {@link ReadQueue}.
  *
  * <p>Reads that arrive before the core is stepped form one batch with one id, so that many reads cost one message.
  */
 @NodeScope
 public final class PendingReads {
-    /** Heap bytes per read, besides the query: its future and its place in the batch. */
-    private static final long OVERHEAD_BYTES = 128;
 
     private static final int MAX_BATCH = 4096;
 
@@ -52,108 +44,17 @@ public final class PendingReads {
      */
     private static final int BATCHES_PER_TIMEOUT = 16;
 
-    /** How the index is found that the state must have applied. */
-    private enum Source {
-        /** A quorum confirms that the leader still leads (ReadIndex). */
-        QUORUM,
-        /** The leader relies on its lease. */
-        LEASE,
-        /** The present state will do. */
-        NONE,
-        /** The client names the index. */
-        CLIENT
-    }
-
-    /** A query and its future. Without a query, the read only waits for its index. */
-    private final class Read extends IndexedAnswer {
-        private final @Nullable Bytes query;
-
-        /** Guarded by {@link #pending}. */
-        private @Nullable Batch batch;
-
-        Read(@Nullable Bytes query) {
-            super(isOwnThread);
-            this.query = query;
-        }
-
-        long bytes() {
-            return (query == null ? 0 : query.length()) + OVERHEAD_BYTES;
-        }
-
-        @Override
-        protected void release() {
-            giveUp(this);
-        }
-    }
-
-    /** Reads that need the same index. Guarded by {@link #pending} while it is pending and not being answered. */
-    private static final class Batch implements PendingRequests.Request {
-        private final RequestId id;
-        private final Source source;
-        private final ClockReading receivedAt;
-
-        /** The index that the state must have applied; 0 until a leader has named it. */
-        private volatile long index;
-
-        private final List<Read> reads = new ArrayList<>();
-        private long bytes;
-        private boolean isBeingAnswered;
-
-        Batch(RequestId id, Source source, long index, ClockReading receivedAt) {
-            this.id = id;
-            this.source = source;
-            this.index = index;
-            this.receivedAt = receivedAt;
-        }
-
-        void add(Read read) {
-            reads.add(read);
-            read.batch = this;
-            bytes += read.bytes();
-        }
-
-        @Override
-        public RequestId id() {
-            return id;
-        }
-
-        @Override
-        public long receivedAt() {
-            return receivedAt.nanos();
-        }
-
-        @Override
-        public long bytes() {
-            return bytes;
-        }
-
-        @Override
-        public RaftException timeoutException(Duration timeout) {
-            return new ReadTimeoutException(
-                    index == 0
-                            ? "no leader has confirmed its leadership within " + timeout.toMillis()
-                                    + " ms: there is no quorum, or the state machine or a callback blocks"
-                            : "entry " + index + " was not applied here within " + timeout.toMillis() + " ms");
-        }
-
-        @Override
-        public List<Read> futures() {
-            return reads;
-        }
-    }
-
-    private final PendingRequests<Batch> pending;
+    private final PendingRequests<ReadBatch> pending;
 
     /** The batches that accept further reads: none for an index that a client names. Guarded by {@link #pending}. */
-    private final Map<Source, Batch> open = new EnumMap<>(Source.class);
+    private final Map<Source, ReadBatch> open = new EnumMap<>(Source.class);
 
     private final NodeSettings settings;
     private final Inbox inbox;
     private final Peers peers;
     private final EventLoop raft;
     private final EventLoop apply;
-    private final StateMachine machine;
-    private final Names names;
+    private final ReadQueue queue;
     private final Lifecycle lifecycle;
     private final Availability availability;
     private final BooleanSupplier isOwnThread;
@@ -183,8 +84,7 @@ public final class PendingReads {
         this.peers = peers;
         this.raft = loops.raft();
         this.apply = loops.apply();
-        this.machine = application.machine();
-        this.names = application.names();
+        this.queue = new ReadQueue(settings, loops, application, lifecycle);
         this.lifecycle = lifecycle;
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
@@ -199,8 +99,8 @@ public final class PendingReads {
      * @param mayUseLease whether the leader may rely on its lease, if the configuration has one
      */
     CompletableFuture<Bytes> read(@Nullable Bytes query, boolean mayUseLease) {
-        Read answer = new Read(query);
-        Batch started = add(mayUseLease ? Source.LEASE : Source.QUORUM, 0, answer);
+        Read answer = new Read(query, isOwnThread);
+        ReadBatch started = add(mayUseLease ? Source.LEASE : Source.QUORUM, 0, answer);
         if (started != null) {
             inbox.offer(() -> seal(started), mayUseLease);
         } else if (!mayUseLease) {
@@ -211,8 +111,8 @@ public final class PendingReads {
 
     /** Reads a state that has applied {@code index}; the present state if that is 0. */
     CompletableFuture<Bytes> readAt(long index, Bytes query) {
-        Read answer = new Read(query);
-        Batch started = add(index == 0 ? Source.NONE : Source.CLIENT, index, answer);
+        Read answer = new Read(query, isOwnThread);
+        ReadBatch started = add(index == 0 ? Source.NONE : Source.CLIENT, index, answer);
         if (started != null) {
             apply.execute(lifecycle.guard(() -> awaitIndex(seal(started), index)));
         }
@@ -234,15 +134,16 @@ public final class PendingReads {
     }
 
     /** Adds a read to the open batch. Returns a new batch if the read starts one. */
-    private @Nullable Batch add(Source source, long index, Read read) {
+    private @Nullable ReadBatch add(Source source, long index, Read read) {
+        queue.admit(read);
         synchronized (pending) {
             pending.reserve(read.bytes());
-            Batch last = open.get(source);
+            ReadBatch last = open.get(source);
             if (last != null && accepts(last, raft.nanoTime())) {
                 last.add(read);
                 return null;
             }
-            Batch started = new Batch(pending.nextId(), source, index, raft.clocks());
+            ReadBatch started = new ReadBatch(pending, source, index, raft.clocks());
             started.add(read);
             if (source != Source.CLIENT) {
                 open.put(source, started);
@@ -252,28 +153,13 @@ public final class PendingReads {
         }
     }
 
-    private boolean accepts(Batch batch, long now) {
+    private boolean accepts(ReadBatch batch, long now) {
         long open = settings.config().requestTimeout().toNanos() / BATCHES_PER_TIMEOUT;
         return batch.reads.size() < MAX_BATCH && now - batch.receivedAt() <= open && pending.contains(batch.id);
     }
 
-    /** Removes a read whose caller no longer waits, and its batch with the last one. */
-    private void giveUp(Read read) {
-        synchronized (pending) {
-            Batch batch = read.batch;
-            if (batch == null || batch.isBeingAnswered || !pending.contains(batch.id) || !batch.reads.remove(read)) {
-                return;
-            }
-            batch.bytes -= read.bytes();
-            pending.release(read.bytes());
-            if (batch.reads.isEmpty()) {
-                pending.remove(batch.id);
-            }
-        }
-    }
-
     /** Closes a batch for further reads, because its index is about to be determined. */
-    private RequestId seal(Batch batch) {
+    private RequestId seal(ReadBatch batch) {
         synchronized (pending) {
             open.remove(batch.source, batch);
             return batch.id;
@@ -360,7 +246,7 @@ public final class PendingReads {
         } else if (index <= lastApplied) {
             answer(id);
         } else {
-            Batch batch = pending.get(id);
+            ReadBatch batch = pending.get(id);
             if (batch != null) {
                 batch.index = index;
             }
@@ -371,56 +257,40 @@ public final class PendingReads {
     /** Lets reads wait until {@link #applied}, because a snapshot is being restored. On the apply loop. */
     public void suspend() {
         isSuspended = true;
+        queue.suspend();
     }
 
     /** Answers the reads that waited until {@code index} was applied. On the apply loop. */
     public void applied(long index) {
         isSuspended = false;
         lastApplied = index;
+        queue.applied(index);
         byIndex.reached(index, this::answer);
     }
 
     private void answer(RequestId id) {
-        Batch batch = beginAnswering(id);
-        if (batch == null) {
-            return;
+        ReadBatch batch;
+        int count;
+        synchronized (pending) {
+            batch = pending.get(id);
+            if (batch == null || !batch.markReady()) {
+                return;
+            }
+            count = batch.reads.size();
         }
         ClockReading asOf = freshAsOf;
         if (batch.source == Source.QUORUM && (asOf == null || batch.receivedAt() > asOf.nanos())) {
             freshAsOf = batch.receivedAt;
         }
         if (batch.source == Source.QUORUM) {
-            inbox.answeringReads(batch.reads.size());
+            inbox.answeringReads(count);
         }
-        batch.reads.forEach(this::answer);
-        pending.remove(id);
+        queue.add(batch);
     }
 
-    /** The batch stays pending, so that its reads time out if a query or a callback blocks; null if it has ended. */
-    private @Nullable Batch beginAnswering(RequestId id) {
-        synchronized (pending) {
-            Batch batch = pending.get(id);
-            if (batch != null) {
-                batch.isBeingAnswered = true;
-                pending.release(batch.bytes);
-                batch.bytes = 0;
-            }
-            return batch;
-        }
-    }
-
-    private void answer(Read read) {
-        if (read.query == null) {
-            read.complete(lastApplied, Bytes.EMPTY);
-            return;
-        }
-        try {
-            names.requireFor(read.query);
-            Bytes result = machine.query(read.query);
-            read.complete(lastApplied, Objects.requireNonNull(result, "StateMachine.query returned null"));
-        } catch (Throwable e) {
-            read.completeExceptionally(e);
-        }
+    /** The reads that wait only for the state machine. */
+    public ReadQueue queue() {
+        return queue;
     }
 
     /** The size of the pending reads. From any thread. */
@@ -431,5 +301,6 @@ public final class PendingReads {
     /** Fails all pending reads because the node stops. */
     void close() {
         pending.failAll(lifecycle::stopped);
+        queue.close();
     }
 }

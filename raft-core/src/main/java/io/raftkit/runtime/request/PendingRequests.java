@@ -39,6 +39,11 @@ final class PendingRequests<R extends PendingRequests.Request> {
         /** The error after the timeout. */
         RaftException timeoutException(Duration timeout);
 
+        /** The same for one of its futures. */
+        default RaftException timeoutException(Duration timeout, CompletableFuture<?> future) {
+            return timeoutException(timeout);
+        }
+
         /** The futures of its clients. Asked for after the request was removed. */
         List<? extends CompletableFuture<?>> futures();
 
@@ -118,7 +123,7 @@ final class PendingRequests<R extends PendingRequests.Request> {
     private void expire() {
         for (R request : removeExpired(timer.nanoTime())) {
             for (CompletableFuture<?> future : request.futures()) {
-                failures.executeApart(() -> future.completeExceptionally(request.timeoutException(timeout)));
+                failures.executeApart(() -> future.completeExceptionally(request.timeoutException(timeout, future)));
             }
         }
     }

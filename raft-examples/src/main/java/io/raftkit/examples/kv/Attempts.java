@@ -2,6 +2,7 @@ package io.raftkit.examples.kv;
 
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OutcomeUnknownException;
+import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.RaftException.Retry;
 import io.raftkit.error.ReadTimeoutException;
@@ -33,6 +34,7 @@ final class Attempts {
     private final CompletableFuture<Bytes> outcome = new CompletableFuture<>();
 
     private volatile boolean isLastAttempt;
+    private volatile @Nullable CompletableFuture<Bytes> latest;
 
     /**
      * The failure of the last attempt; null while one is in progress. The thread that sets it to null either begins the
@@ -93,6 +95,10 @@ final class Attempts {
     }
 
     private RaftException onExpiry(Supplier<RaftException> expired) {
+        CompletableFuture<Bytes> attempt = latest;
+        if (attempt != null) {
+            attempt.cancel(false); // a query that still waits is not begun
+        }
         RaftException refused = refusal.getAndSet(null);
         return refused != null ? refused : expired.get();
     }
@@ -110,6 +116,7 @@ final class Attempts {
         } catch (RuntimeException e) {
             attempt = CompletableFuture.failedFuture(e);
         }
+        latest = attempt;
         var unused = attempt.whenComplete(this::settle);
     }
 
@@ -119,7 +126,7 @@ final class Attempts {
             return;
         }
         Throwable cause = failure instanceof CompletionException e && e.getCause() != null ? e.getCause() : failure;
-        if (cause instanceof RaftException e && e.retry() == Retry.SAFE && !(e instanceof NodeStoppedException)) {
+        if (cause instanceof RaftException e && mayRepeat(e)) {
             refusal.set(e);
             if (isLastAttempt) {
                 beginNoMore();
@@ -129,5 +136,13 @@ final class Attempts {
         } else if (cause != null) {
             outcome.completeExceptionally(cause);
         }
+    }
+
+    /** A busy state machine must not get more work. */
+    private static boolean mayRepeat(RaftException failure) {
+        return failure.retry() == Retry.SAFE
+                && !(failure instanceof NodeStoppedException)
+                && !(failure instanceof OverloadedException overload && overload.isBacklog())
+                && !(failure instanceof ReadTimeoutException timeout && timeout.wasBegun());
     }
 }

@@ -341,8 +341,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         }
         HttpRequest complete = request.with(Bytes.wrap(body.toByteArray()));
         body = new ByteArrayOutputStream(0);
-        var unused = authorizer
-                .route(routes, complete, origin)
+        var unused = admitted.caller
+                .call(() -> authorizer.route(routes, complete, origin))
                 .thenAccept(response -> onLoop(loop, () -> admitted.answer(response)));
     }
 

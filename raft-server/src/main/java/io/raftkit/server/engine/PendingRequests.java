@@ -1,5 +1,6 @@
 package io.raftkit.server.engine;
 
+import io.raftkit.runtime.request.Caller;
 import io.raftkit.server.http.HttpResponse;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -48,6 +49,7 @@ final class PendingRequests {
         Place place = new Place(client, now);
         taken.add(place);
         if (oldest != null) {
+            oldest.caller.leave();
             oldest.answer(EVICTED);
         }
         return Optional.of(place);
@@ -56,6 +58,9 @@ final class PendingRequests {
     /** The place of one request. */
     final class Place {
         private final long since;
+
+        /** Leaves if the client gets no response of the route. */
+        final Caller caller = new Caller();
 
         /** Null once released, so that a route that still waits does not retain the connection. */
         private @Nullable Consumer<HttpResponse> client;
@@ -68,7 +73,8 @@ final class PendingRequests {
         /** Passes the response to the client, or discards it if the place was released. */
         void answer(HttpResponse response) {
             Consumer<HttpResponse> waiting = client;
-            release();
+            client = null;
+            taken.remove(this);
             if (waiting == null) {
                 HttpRules.discard(response);
             } else {
@@ -79,7 +85,9 @@ final class PendingRequests {
         /** Frees the place. Further calls do nothing. */
         void release() {
             client = null;
-            taken.remove(this);
+            if (taken.remove(this)) {
+                caller.leave();
+            }
         }
     }
 }

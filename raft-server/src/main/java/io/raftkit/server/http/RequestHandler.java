@@ -16,7 +16,8 @@ public interface RequestHandler {
      * IllegalArgumentException} or an {@code InvalidRequestException}, 503 for a {@code RaftException} that another
      * attempt may avoid, and otherwise 500. An unexpected exception is logged, and its text is not sent.
      *
-     * <p>If the client disconnects, the future is not cancelled, and its response is dropped.
+     * <p>If the client disconnects, the future is not cancelled, and its response is dropped. A query that this
+     * method has started fails with {@code OverloadedException} if it is still waiting for other queries then.
      */
     CompletableFuture<HttpResponse> route(HttpRequest request);
 

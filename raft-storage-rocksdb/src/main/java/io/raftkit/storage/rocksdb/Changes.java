@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class Changes {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
     private static final int LEAF_ENTRIES = 64;
+
+    /** The place in a leaf, after its pairs, of the {@link #generation} in which it was made. */
+    private static final int GENERATION = 2 * LEAF_ENTRIES;
+
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int FIRST_CHUNK_BYTES = 1 << 10;
 
@@ -38,7 +42,7 @@ final class Changes {
     private int chunkInUse;
     private int usedInChunk;
 
-    private long[][] leaves = {new long[2 * LEAF_ENTRIES]};
+    private long[][] leaves = {new long[GENERATION + 1]};
     private long[] firsts = new long[1];
     private int[] sizes = new int[1];
     private int leafCount = 1;
@@ -47,6 +51,12 @@ final class Changes {
     private final Gaps gaps = new Gaps();
 
     private long puts;
+
+    /** Counts the copies. A leaf of an earlier generation is shared with them, and is cloned before it changes. */
+    private long generation;
+
+    /** The last copy, until the next change. */
+    private @Nullable Changes copy;
 
     /** A key and its value, which is null if the key was deleted. */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the array is not changed
@@ -65,6 +75,11 @@ final class Changes {
         long address = append(bytes, value, length);
         int leaf = leafOf(prefix, bytes);
         int slot = slotOf(leaf, prefix, bytes);
+        copy = null;
+        if (leaves[leaf][GENERATION] != generation) {
+            leaves[leaf] = leaves[leaf].clone();
+            leaves[leaf][GENERATION] = generation;
+        }
         if (slot >= 0) {
             leaves[leaf][2 * slot + 1] = address;
         } else {
@@ -77,6 +92,21 @@ final class Changes {
             gaps.delete(bytes);
         }
         return (long) length + INDEX_BYTES;
+    }
+
+    /** The changes so far, for reading only. Copies just the upper level of the tree. */
+    synchronized Changes copy() {
+        if (copy == null) {
+            generation++;
+            copy = new Changes();
+            copy.chunks.clear();
+            copy.chunks.addAll(chunks);
+            copy.leaves = Arrays.copyOf(leaves, leafCount);
+            copy.firsts = Arrays.copyOf(firsts, leafCount);
+            copy.sizes = Arrays.copyOf(sizes, leafCount);
+            copy.leafCount = leafCount;
+        }
+        return copy;
     }
 
     private long append(byte[] key, @Nullable Bytes value, int length) {
@@ -124,7 +154,8 @@ final class Changes {
         System.arraycopy(firsts, next, firsts, next + 1, leafCount - next);
         System.arraycopy(sizes, next, sizes, next + 1, leafCount - next);
         leafCount++;
-        leaves[next] = Arrays.copyOfRange(leaves[leaf], LEAF_ENTRIES, 3 * LEAF_ENTRIES);
+        leaves[next] = Arrays.copyOfRange(leaves[leaf], LEAF_ENTRIES, LEAF_ENTRIES + GENERATION + 1);
+        leaves[next][GENERATION] = generation;
         firsts[next] = leaves[next][0];
         sizes[leaf] = LEAF_ENTRIES / 2;
         sizes[next] = LEAF_ENTRIES / 2;

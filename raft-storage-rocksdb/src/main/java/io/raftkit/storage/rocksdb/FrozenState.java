@@ -2,7 +2,7 @@ package io.raftkit.storage.rocksdb;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The column families of a {@link RocksDbState} as of one commit. Any thread may read them. */
+/** The column families of a {@link RocksDbState} at one time. Any thread may read them. */
 public final class FrozenState implements AutoCloseable {
     private final View view;
     private final Runnable release;

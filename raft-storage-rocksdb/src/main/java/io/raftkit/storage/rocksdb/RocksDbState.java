@@ -4,6 +4,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.DurableStateMachine.Commit;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateFiles;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.Verifiable;
@@ -19,6 +20,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Column families in RocksDB that survive crashes: for state machines with a large state, or with many random writes.
@@ -171,6 +173,27 @@ public final class RocksDbState implements AutoCloseable {
      */
     public FrozenState freeze() {
         return store.freeze();
+    }
+
+    /**
+     * A result for {@link io.raftkit.spi.StateMachine#captureQuery}, made without accessing the disk. Unlike {@link
+     * #freeze}, its view includes the changes since the last commit.
+     *
+     * @param query computes the answer later, on another thread, from the families as they are now
+     */
+    public <R> QueryCapture<R> captureQuery(Function<FrozenState, R> query) {
+        FrozenState frozen = store.freezePresent();
+        return new QueryCapture<>() {
+            @Override
+            public R answer() {
+                return query.apply(frozen);
+            }
+
+            @Override
+            public void close() {
+                frozen.close();
+            }
+        };
     }
 
     /** Releases the files and the native memory. Changes since the last commit are lost, and the log has them. */

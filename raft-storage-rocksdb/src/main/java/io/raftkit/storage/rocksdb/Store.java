@@ -318,13 +318,23 @@ final class Store implements ColumnFamily.Source, Closeable {
 
     FrozenState freeze() {
         requireCommitted();
+        return freezeBelow(new Transaction(open.number()));
+    }
+
+    /** Includes the changes since the last commit. */
+    FrozenState freezePresent() {
+        return freezeBelow(open.copy());
+    }
+
+    /** {@code newest} takes the place of the open transaction. */
+    private FrozenState freezeBelow(Transaction newest) {
         // The database cannot get past the last commit meanwhile: only this thread begins the next one.
         View present = view();
         Database database = present.database();
         Database.Version version = database.keep();
-        List<Transaction> ended =
-                present.transactions().subList(1, present.transactions().size());
-        return new FrozenState(new View(ended, database, version), () -> database.release(version));
+        List<Transaction> frozen = new ArrayList<>(present.transactions());
+        frozen.set(0, newest);
+        return new FrozenState(new View(frozen, database, version), () -> database.release(version));
     }
 
     /** A node commits before each capture, unless it takes the state machine for one on the heap. */

@@ -39,6 +39,13 @@ final class Transaction {
         bytes += changes.add(key, value);
     }
 
+    /** The changes so far, for reading only. */
+    Transaction copy() {
+        Transaction copy = new Transaction(number);
+        families.forEach((name, changes) -> copy.families.put(name, changes.copy()));
+        return copy;
+    }
+
     long number() {
         return number;
     }

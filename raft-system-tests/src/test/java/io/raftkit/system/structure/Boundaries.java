@@ -69,6 +69,7 @@ public final class Boundaries {
                     "raft-client",
                     Set.of(
                             "machines.Events",
+                            "runtime.request.IndexedAnswer",
                             "session.SessionRequest",
                             "transport.netty.wire.*",
                             "transport.netty.tls.PlainText")),
@@ -77,6 +78,7 @@ public final class Boundaries {
                     Set.of(
                             "damage.*",
                             "runtime.identity.*",
+                            "runtime.request.Caller",
                             "runtime.session.ImportedState",
                             "client.access.*",
                             "client.admin.*",

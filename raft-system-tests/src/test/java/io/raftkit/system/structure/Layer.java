@@ -34,7 +34,7 @@ record Layer(String packages, List<Layer> mayUse) {
             layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, API, LIBRARIES);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
-    static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, MACHINES, SESSION, API, CODEC, NETTY);
+    static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, MACHINES, SESSION, RUNTIME, API, CODEC, NETTY);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
     static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, TYPED);
     static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES);

@@ -2,10 +2,12 @@ package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Commits a durable state machine as a node does: now and then, before each capture, and after it was restored. */
@@ -58,6 +60,11 @@ final class CommittingStateMachine implements StateMachine {
     @Override
     public Bytes query(Bytes query) {
         return machine.query(query);
+    }
+
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        return machine.captureQuery(query);
     }
 
     @Override

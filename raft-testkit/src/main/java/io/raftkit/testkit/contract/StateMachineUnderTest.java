@@ -1,6 +1,7 @@
 package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -90,8 +91,8 @@ final class StateMachineUnderTest {
     List<Bytes> ask(List<Bytes> queries) {
         List<Bytes> answers = new ArrayList<>();
         for (Bytes query : queries) {
-            try {
-                answers.add(watched(query, machine.query(query)));
+            try (QueryCapture<Bytes> capture = machine.captureQuery(query).orElse(null)) {
+                answers.add(watched(query, capture == null ? machine.query(query) : capture.answer()));
             } catch (RuntimeException e) {
                 answers.add(Bytes.utf8("throws " + e.getClass().getName()));
             }

@@ -4,6 +4,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Keeps the state of another state machine in a file, which each commit replaces. */
 public final class StateInFile implements DurableStateMachine {
@@ -77,6 +79,11 @@ public final class StateInFile implements DurableStateMachine {
     @Override
     public Bytes query(Bytes query) {
         return machine.query(query);
+    }
+
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        return machine.captureQuery(query);
     }
 
     @Override

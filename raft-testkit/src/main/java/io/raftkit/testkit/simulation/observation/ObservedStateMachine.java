@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.observation;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateRows;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 
@@ -93,6 +95,12 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
     @Override
     public Bytes query(Bytes query) {
         return numbered(position, machine.query(query));
+    }
+
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        long captured = position;
+        return machine.captureQuery(query).map(capture -> capture.map(answer -> numbered(captured, answer)));
     }
 
     @Override

@@ -1,0 +1,29 @@
+package io.raftkit.client.protocol;
+
+import io.raftkit.client.protocol.Frame.Kind;
+import io.raftkit.model.Bytes;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The text of the reply to {@link Kind#STATUS}: the numbers of this client's queries that the server is executing. */
+public final class ExecutingQueries {
+    /** The value says that the client reads that text. Releases before 0.4.0 send 0, and ignore value and text. */
+    public static final Frame STATUS_REQUEST = new Frame(Kind.STATUS, 0, 1, "", Bytes.EMPTY);
+
+    private static final String WORD = "executing ";
+
+    private ExecutingQueries() {}
+
+    public static String encode(List<Long> numbers) {
+        return numbers.stream().map(number -> number + " ").collect(Collectors.joining("", WORD, ""));
+    }
+
+    /** Whether the server that has sent this text names its queries. */
+    public static boolean areNamedIn(String text) {
+        return text.startsWith(WORD);
+    }
+
+    public static boolean includes(String text, long number) {
+        return text.contains(" " + number + " ");
+    }
+}

@@ -1,0 +1,116 @@
+package io.raftkit.runtime.request;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits a queue of work for the state machine by the time that it takes, which its bytes do not tell.
+ *
+ * <p>The pace is measured while the queue stands. At first, it may hold 3/4 of {@code requestTimeout}, so a burst that
+ * can be served is not refused. After a refusal it may hold a tenth, so that the node is soon back to normal.
+ *
+ * <p>Used on the apply loop, except {@link #admits}.
+ */
+public final class Backlog {
+    private static final long UNLIMITED = Long.MAX_VALUE;
+
+    /** A shorter turn shows that the state machine is not what the queue waits for. */
+    private static final long MIN_TURN_NANOS = 1_000_000;
+
+    private static final int MIN_TURNS = 3;
+
+    /** So many may always wait: the queue must not run empty between two turns. */
+    private static final int MIN_WAITING = 4;
+
+    private final long burstNanos;
+    private final long overloadNanos;
+
+    /** How many more requests may enter until the next turn ends; negative after a refusal. */
+    private final AtomicLong room = new AtomicLong(UNLIMITED);
+
+    /** Null unless the queue stands. */
+    private @Nullable Sample sample;
+
+    /** The time for one request; 0 if it is not known. */
+    private long paceNanos;
+
+    private boolean isOverloaded;
+    private long refusedAt;
+
+    /** Consecutive turns. The longest does not count: one slow request, or a pause, says nothing about the others. */
+    private static final class Sample {
+        long endedAt;
+        int turns;
+        long nanos;
+        long count;
+        long longestNanos;
+        long longestCount;
+
+        Sample(long now) {
+            endedAt = now;
+        }
+
+        void add(int served, long now) {
+            long took = now - endedAt;
+            endedAt = now;
+            turns++;
+            nanos += Math.min(took, longestNanos);
+            count += took > longestNanos ? longestCount : served;
+            if (took > longestNanos) {
+                longestNanos = took;
+                longestCount = served;
+            }
+        }
+    }
+
+    Backlog(Duration requestTimeout) {
+        this.burstNanos = requestTimeout.toNanos() / 4 * 3;
+        this.overloadNanos = requestTimeout.toNanos() / 10;
+    }
+
+    /** Takes a place for a request, if there is one. From any thread. */
+    boolean admits() {
+        return room.get() == UNLIMITED || room.getAndUpdate(left -> left == UNLIMITED ? left : left - 1) > 0;
+    }
+
+    /** Notes a turn from {@code begun} to {@code now}, which has served some requests and left others waiting. */
+    public void served(int count, long waiting, long begun, long now) {
+        if (waiting <= 0 || now - begun < MIN_TURN_NANOS) {
+            ended();
+            return;
+        }
+        Sample turns = sample == null ? new Sample(begun) : sample;
+        turns.add(count, now);
+        boolean isComplete = turns.turns >= MIN_TURNS && turns.nanos >= overloadNanos / 2;
+        sample = isComplete ? new Sample(now) : turns;
+        if (isComplete) {
+            paceNanos = turns.nanos / Math.max(1, turns.count);
+        }
+        if (room.get() < 0 || waiting > longestBurst()) {
+            isOverloaded = true;
+            refusedAt = now;
+        }
+        isOverloaded &= now - refusedAt < 2 * overloadNanos;
+        room.set(
+                paceNanos == 0 ? UNLIMITED : Math.max(0, fitting(isOverloaded ? overloadNanos : burstNanos) - waiting));
+    }
+
+    /** Notes that the queue is empty. The next requests may be of another kind, so the pace is forgotten. */
+    void ended() {
+        if (sample != null) {
+            sample = null;
+            paceNanos = 0;
+            room.set(UNLIMITED);
+        }
+    }
+
+    /** The number of waiting requests that can be served in time. */
+    long longestBurst() {
+        return paceNanos == 0 ? UNLIMITED : fitting(burstNanos);
+    }
+
+    private long fitting(long nanos) {
+        return Math.max(MIN_WAITING, nanos / paceNanos);
+    }
+}

@@ -1,0 +1,180 @@
+package io.raftkit.runtime.request;
+
+import io.raftkit.error.OverloadedException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.QueryCapture;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Computes the second step of queries, on a few loops that are opened when they are needed. A waiting query keeps its
+ * view of the state alive, so it waits for a short time only. Thread-safe; the application is never called under the
+ * lock.
+ */
+final class QueryPool {
+    private static final Logger LOG = LoggerFactory.getLogger(QueryPool.class);
+    private static final int MAX_RUNNING = 4;
+    private static final int MAX_WAITING = 16_384;
+
+    private record Job(Read read, ReadBatch batch, QueryCapture<Bytes> capture, long index, long capturedAt) {}
+
+    private final NodeSettings settings;
+    private final NodeLoops loops;
+    private final EventLoop apply;
+    private final Lifecycle lifecycle;
+    private final long timeoutNanos;
+
+    /** New queries are refused while one has waited for so long. */
+    private final long fullNanos;
+
+    /** A query that has waited for so long is refused. */
+    private final long maxWaitNanos;
+
+    private final Deque<Job> waiting = new ArrayDeque<>(0);
+    private final Deque<EventLoop> idle = new ArrayDeque<>(0);
+    private final List<Job> running = new ArrayList<>();
+    private boolean isSweepScheduled;
+
+    QueryPool(NodeSettings settings, NodeLoops loops, Lifecycle lifecycle) {
+        this.settings = settings;
+        this.loops = loops;
+        this.apply = loops.apply();
+        this.lifecycle = lifecycle;
+        this.timeoutNanos = settings.config().requestTimeout().toNanos();
+        this.fullNanos = timeoutNanos / 10;
+        this.maxWaitNanos = timeoutNanos / 4;
+    }
+
+    /** Completes {@code read} from a capture of the state at {@code index}, and closes the capture. */
+    void add(Read read, ReadBatch batch, QueryCapture<Bytes> capture, long index) {
+        Job job = new Job(read, batch, capture, index, apply.nanoTime());
+        read.markBegun(false);
+        if (!batch.retain()) {
+            close(job); // it has timed out
+        } else if (!offer(job)) {
+            refuse(job);
+        }
+    }
+
+    private synchronized boolean offer(Job job) {
+        if (!lifecycle.isRunning() || waiting.size() >= MAX_WAITING || hasWaited(fullNanos)) {
+            return false;
+        }
+        if (running.size() < MAX_RUNNING) {
+            start(job, idle.isEmpty() ? loops.openForQueries(running.size() + 1) : idle.pop(), false);
+        } else {
+            waiting.add(job);
+            sweepLater();
+        }
+        return true;
+    }
+
+    private boolean hasWaited(long nanos) {
+        return !waiting.isEmpty() && apply.nanoTime() - waiting.getFirst().capturedAt() >= nanos;
+    }
+
+    private void start(Job job, EventLoop loop, boolean hasWaited) {
+        running.add(job);
+        loop.execute(() -> {
+            try {
+                if (job.read().isDone() || (hasWaited && job.read().hasCallerLeft())) {
+                    refuse(job);
+                } else {
+                    compute(job);
+                }
+            } finally {
+                ended(job, loop);
+            }
+        });
+    }
+
+    private void compute(Job job) {
+        job.read().markBegun(true);
+        try {
+            Bytes answer;
+            try {
+                answer = job.capture().answer();
+            } finally {
+                close(job);
+            }
+            job.read().complete(job.index(), Objects.requireNonNull(answer, "QueryCapture.answer returned null"));
+        } catch (Throwable e) {
+            job.read().completeExceptionally(e);
+        }
+        job.batch().release();
+    }
+
+    private synchronized void ended(Job job, EventLoop loop) {
+        running.remove(job);
+        if (waiting.isEmpty()) {
+            idle.push(loop);
+        } else {
+            start(waiting.remove(), loop, true);
+        }
+    }
+
+    private void sweepLater() {
+        if (!isSweepScheduled && !waiting.isEmpty()) {
+            isSweepScheduled = true;
+            apply.schedule(
+                    waiting.getFirst().capturedAt() + maxWaitNanos - apply.nanoTime(),
+                    lifecycle.guard(() -> removeAfter(maxWaitNanos).forEach(this::refuse)));
+        }
+    }
+
+    private synchronized List<Job> removeAfter(long nanos) {
+        List<Job> removed = new ArrayList<>();
+        while (hasWaited(nanos)) {
+            removed.add(waiting.remove());
+        }
+        isSweepScheduled = false;
+        sweepLater();
+        return removed;
+    }
+
+    private void refuse(Job job) {
+        close(job);
+        String reason = settings + " is computing " + MAX_RUNNING + " queries, and more wait: send fewer slow queries";
+        job.read()
+                .completeExceptionally(
+                        lifecycle.isRunning() ? new OverloadedException(reason, true) : lifecycle.stopped());
+        job.batch().release();
+    }
+
+    private void close(Job job) {
+        try {
+            job.capture().close();
+        } catch (Throwable e) {
+            LOG.warn("{}: QueryCapture.close threw an exception", settings, e);
+        }
+    }
+
+    /** Refuses the waiting queries, after the node has stopped. Closing its loops waits for the others. */
+    void close() {
+        removeAfter(Long.MIN_VALUE).forEach(this::refuse);
+    }
+
+    synchronized List<Risk> risks() {
+        long late = running.stream()
+                .filter(job -> apply.nanoTime() - job.capturedAt() > timeoutNanos)
+                .count();
+        return late == 0
+                ? List.of()
+                : List.of(
+                        new Risk(
+                                Risk.Kind.OTHER,
+                                settings + ": " + late + " of its " + MAX_RUNNING
+                                        + " threads for queries still compute after"
+                                        + " requestTimeout. Find the query in a thread dump; restart the node if it never ends"));
+    }
+}

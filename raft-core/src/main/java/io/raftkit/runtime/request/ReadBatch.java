@@ -1,0 +1,153 @@
+package io.raftkit.runtime.request;
+
+import io.raftkit.error.RaftException;
+import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.model.ClockReading;
+import io.raftkit.model.RequestId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reads that need the same index. The batch stays pending until all are answered, so that they time out if a query or a
+ * callback blocks. Guarded by {@link #pending} until it is being answered; then its reads no longer change.
+ */
+final class ReadBatch implements PendingRequests.Request {
+    /** How the index is found that the state must have applied. */
+    enum Source {
+        /** A quorum confirms that the leader still leads (ReadIndex). */
+        QUORUM,
+        /** The leader relies on its lease. */
+        LEASE,
+        /** The present state will do. */
+        NONE,
+        /** The client names the index. */
+        CLIENT
+    }
+
+    final RequestId id;
+    final Source source;
+    final ClockReading receivedAt;
+    final List<Read> reads = new ArrayList<>();
+
+    /** The index that the state must have applied; 0 until a leader has named it. */
+    volatile long index;
+
+    private final PendingRequests<ReadBatch> pending;
+    private long bytes;
+    private boolean isReady;
+    private boolean isBeingAnswered;
+
+    /** The apply loop, and each query that is in its second step. */
+    private int users;
+
+    ReadBatch(PendingRequests<ReadBatch> pending, Source source, long index, ClockReading receivedAt) {
+        this.pending = pending;
+        this.id = pending.nextId();
+        this.source = source;
+        this.index = index;
+        this.receivedAt = receivedAt;
+    }
+
+    void add(Read read) {
+        reads.add(read);
+        read.batch = this;
+        bytes += read.bytes();
+    }
+
+    @Override
+    public RequestId id() {
+        return id;
+    }
+
+    @Override
+    public long receivedAt() {
+        return receivedAt.nanos();
+    }
+
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public RaftException timeoutException(Duration timeout) {
+        return new ReadTimeoutException(
+                index == 0
+                        ? "no leader has confirmed its leadership within " + timeout.toMillis()
+                                + " ms: there is no quorum, or the state machine or a callback blocks"
+                        : "entry " + index + " was not applied here within " + timeout.toMillis() + " ms");
+    }
+
+    @Override
+    public RaftException timeoutException(Duration timeout, CompletableFuture<?> future) {
+        String late = "the state machine has not answered within " + timeout.toMillis() + " ms: ";
+        if (future instanceof Read read && read.isBegun()) {
+            return new ReadTimeoutException(
+                    late + "it is still executing this query. Make the query faster, or raise requestTimeout", true);
+        }
+        return isReady
+                ? new ReadTimeoutException(late + "it is busy with other queries, or a callback blocks")
+                : timeoutException(timeout);
+    }
+
+    @Override
+    public List<Read> futures() {
+        return reads;
+    }
+
+    /** Removes a read whose caller no longer waits, and the batch with the last one. */
+    void giveUp(Read read) {
+        synchronized (pending) {
+            if (isBeingAnswered || !isPending() || !reads.remove(read)) {
+                return;
+            }
+            bytes -= read.bytes();
+            pending.release(read.bytes());
+            if (reads.isEmpty()) {
+                pending.remove(id);
+            }
+        }
+    }
+
+    boolean isPending() {
+        return pending.contains(id);
+    }
+
+    /** Notes that the state has reached the index. False if that was noted before: messages may arrive twice. */
+    boolean markReady() {
+        boolean isFirst = !isReady;
+        isReady = true;
+        return isFirst;
+    }
+
+    /** The reads that have no answer yet. */
+    List<Read> unanswered() {
+        synchronized (pending) {
+            return isPending() ? reads.stream().filter(read -> !read.isDone()).toList() : List.of();
+        }
+    }
+
+    /** Keeps the batch pending until {@link #release}. Returns false if it has ended. */
+    boolean retain() {
+        synchronized (pending) {
+            users++;
+            if (!isPending()) {
+                return false;
+            }
+            isBeingAnswered = true;
+            pending.release(bytes);
+            bytes = 0;
+            return true;
+        }
+    }
+
+    void release() {
+        synchronized (pending) {
+            if (--users == 0) {
+                pending.remove(id);
+            }
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.raftkit.runtime.request;
+
+import io.raftkit.error.OverloadedException;
+import io.raftkit.machines.Names;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.QueryCapture;
+import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.StateMachine;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Passes reads whose index is applied to the state machine, in their order. After 20 ms of queries, the other tasks of
+ * the apply loop get a turn, so reads and writes alternate. A read that waits sees a later state, which every
+ * consistency allows. Used on the apply loop, unless a method says otherwise.
+ */
+public final class ReadQueue implements RiskSource {
+    private static final long TURN_NANOS = 20_000_000;
+    private static final long NO_QUERY = Long.MIN_VALUE;
+
+    private final NodeSettings settings;
+    private final EventLoop apply;
+    private final StateMachine machine;
+    private final Names names;
+    private final Lifecycle lifecycle;
+    private final Backlog backlog;
+    private final QueryPool pool;
+    private final Deque<ReadBatch> batches = new ArrayDeque<>(2);
+
+    // Written without a fence, and read on any thread.
+    private final AtomicLong queryBegunAt = new AtomicLong(NO_QUERY);
+    private final AtomicLong begunReads = new AtomicLong();
+
+    /** The next read of the first batch. */
+    private int position;
+
+    private long lastApplied;
+    private boolean isSuspended;
+
+    /** Whether a turn has ended, and the next one is scheduled. */
+    private boolean isYielding;
+
+    /** Whether reads have been waiting since a turn ended. */
+    private boolean isStanding;
+
+    // A turn may consist of many tasks, each with a few reads.
+    private long nanosInTurn;
+    private int readsInTurn;
+
+    ReadQueue(NodeSettings settings, NodeLoops loops, ApplicationState application, Lifecycle lifecycle) {
+        this.settings = settings;
+        this.apply = loops.apply();
+        this.machine = application.machine();
+        this.names = application.names();
+        this.lifecycle = lifecycle;
+        this.backlog = new Backlog(settings.config().requestTimeout());
+        this.pool = new QueryPool(settings, loops, lifecycle);
+    }
+
+    /** Refuses a new query if too many wait. From any thread. */
+    void admit(Read read) {
+        if (read.query != null && !backlog.admits()) {
+            throw refusal();
+        }
+    }
+
+    private OverloadedException refusal() {
+        return new OverloadedException(
+                settings + " gets queries faster than its state machine answers them: send fewer,"
+                        + " or answer slow ones with captureQuery",
+                true);
+    }
+
+    void add(ReadBatch batch) {
+        batches.add(batch);
+        serve();
+    }
+
+    void suspend() {
+        isSuspended = true;
+    }
+
+    void applied(long index) {
+        lastApplied = index;
+        isSuspended = false;
+        serve();
+    }
+
+    private void serve() {
+        if (isYielding || isSuspended) {
+            return;
+        }
+        while (!batches.isEmpty() && nanosInTurn < TURN_NANOS) {
+            ReadBatch batch = batches.getFirst();
+            boolean isPending = position == 0 ? batch.retain() : batch.isPending();
+            if (isPending) {
+                serve(batch);
+            }
+            if (!isPending || position == batch.reads.size()) {
+                batches.removeFirst().release();
+                position = 0;
+            }
+        }
+        if (nanosInTurn >= TURN_NANOS) {
+            isYielding = true;
+            apply.execute(lifecycle.guard(this::beginTurn));
+        } else {
+            isStanding = false;
+            backlog.ended();
+        }
+    }
+
+    private void serve(ReadBatch batch) {
+        long begun = apply.nanoTime() - nanosInTurn;
+        while (position < batch.reads.size() && nanosInTurn < TURN_NANOS) {
+            Read read = batch.reads.get(position++);
+            if (isStanding && read.hasCallerLeft()) {
+                read.completeExceptionally(refusal());
+            } else if (!read.isDone()) {
+                readsInTurn++;
+                begunReads.lazySet(begunReads.get() + 1);
+                answer(read, batch, begun + nanosInTurn);
+                nanosInTurn = apply.nanoTime() - begun;
+            }
+        }
+    }
+
+    /** The reads that arrived during the last turn have entered the queue by now. */
+    private void beginTurn() {
+        List<Read> waiting = new ArrayList<>();
+        batches.forEach(batch -> waiting.addAll(batch.unanswered()));
+        long now = apply.nanoTime();
+        backlog.served(readsInTurn, waiting.size(), now - nanosInTurn, now);
+        waiting.stream()
+                .skip(backlog.longestBurst())
+                .filter(read -> read.query != null && !read.isBegun())
+                .forEach(read -> read.completeExceptionally(refusal()));
+        isYielding = false;
+        isStanding = true;
+        nanosInTurn = 0;
+        readsInTurn = 0;
+        serve();
+    }
+
+    private void answer(Read read, ReadBatch batch, long now) {
+        Bytes query = read.query;
+        if (query == null) {
+            read.complete(lastApplied, Bytes.EMPTY);
+            return;
+        }
+        read.markBegun(true);
+        queryBegunAt.lazySet(now);
+        try {
+            names.requireFor(query);
+            QueryCapture<Bytes> capture = machine.captureQuery(query).orElse(null);
+            Bytes result = capture == null ? machine.query(query) : null;
+            queryBegunAt.lazySet(NO_QUERY); // a callback that blocks is no slow query
+            if (capture == null) {
+                read.complete(lastApplied, Objects.requireNonNull(result, "StateMachine.query returned null"));
+            } else {
+                pool.add(read, batch, capture, lastApplied);
+            }
+        } catch (Throwable e) {
+            queryBegunAt.lazySet(NO_QUERY);
+            read.completeExceptionally(e);
+        }
+    }
+
+    /** The number of reads so far. From any thread. */
+    public long begunReads() {
+        return begunReads.get();
+    }
+
+    /** For how long the apply loop has been in its present query; empty if it is in none. From any thread. */
+    public Optional<Duration> timeInQuery() {
+        long begun = queryBegunAt.get();
+        return begun == NO_QUERY ? Optional.empty() : Optional.of(Duration.ofNanos(apply.nanoTime() - begun));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return pool.risks();
+    }
+
+    /** From any thread. */
+    void close() {
+        pool.close();
+    }
+}
