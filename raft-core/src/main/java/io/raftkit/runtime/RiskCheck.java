@@ -9,6 +9,7 @@ import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.request.PendingReads;
+import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ final class RiskCheck {
     private final PendingReads reads;
 
     private final OtherClusters otherClusters;
+    private final Rollout rollout;
 
     @Inject
     RiskCheck(
@@ -39,7 +41,9 @@ final class RiskCheck {
             DamageWatch damage,
             NodePorts ports,
             ReplicaComparison comparison,
-            OtherClusters otherClusters) {
+            OtherClusters otherClusters,
+            Rollout rollout) {
+        this.rollout = rollout;
         this.otherClusters = otherClusters;
         this.settings = settings;
         this.early = early;
@@ -59,6 +63,7 @@ final class RiskCheck {
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         risks.addAll(damage.risks());
         risks.addAll(reads.queue().risks());
+        rollout.risk(status.configuration()).ifPresent(risks::add);
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }

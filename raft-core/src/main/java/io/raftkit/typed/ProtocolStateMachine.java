@@ -2,6 +2,9 @@ package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.shapes.CommandProbe;
+import io.raftkit.shapes.Described;
+import io.raftkit.shapes.Shaped;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
@@ -11,11 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A {@link TypedStateMachine} as the state machine of a node: decodes commands and queries, and encodes results. */
-class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
+class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolStateMachine.class);
 
     /** The codecs of queries, and the functions that answer them. */
@@ -27,6 +31,8 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
     private final CommandReader<C> commands;
     private final TypedStateMachine<C, Q, R> machine;
     private long lostResults;
+    private boolean isDescribed;
+    private @Nullable Described commandType;
 
     ProtocolStateMachine(Protocol<C, Q, R> protocol, TypedStateMachine<C, Q, R> machine, Answering<?, ?> answering) {
         this.protocol = protocol;
@@ -35,9 +41,24 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
         this.queries = new TypedQueries<>(answering, commands);
     }
 
+    /** Not in the constructor: the application may configure its mapper until the node starts. */
+    @Override
+    public synchronized Optional<Described> commandType() {
+        if (!isDescribed) {
+            commandType = Descriptions.of(protocol.commands()).orElse(null);
+            isDescribed = true;
+        }
+        return Optional.ofNullable(commandType);
+    }
+
+    @Override
+    public Optional<Described> stateType() {
+        return Optional.empty();
+    }
+
     @Override
     public OptionalInt check(Bytes command) {
-        return OptionalInt.of(commands.check(command));
+        return OptionalInt.of(CommandProbe.intercepts(this, command) ? 0 : commands.check(command));
     }
 
     @Override

@@ -92,6 +92,16 @@ public final class PendingReads {
         this.byIndex = new ReadsByIndex(pending::contains);
     }
 
+    /** Completes when this node has applied every write acknowledged before. */
+    public CompletableFuture<Bytes> catchUp() {
+        return read(null, false);
+    }
+
+    /** Completes when this node has applied an entry. */
+    public CompletableFuture<Bytes> awaitApplied(long index) {
+        return readAt(index, null);
+    }
+
     /**
      * Reads a state that contains every write acknowledged before.
      *
@@ -113,6 +123,9 @@ public final class PendingReads {
     CompletableFuture<Bytes> readAt(long index, Bytes query) {
         Read answer = new Read(query, isOwnThread);
         ReadBatch started = add(index == 0 ? Source.NONE : Source.CLIENT, index, answer);
+    CompletableFuture<Bytes> readAt(long index, @Nullable Bytes query) {
+        Read answer = new Read(query);
+        Batch started = add(index == 0 ? Source.NONE : Source.CLIENT, index, answer);
         if (started != null) {
             apply.execute(lifecycle.guard(() -> awaitIndex(seal(started), index)));
         }
