@@ -9,6 +9,7 @@ import io.raftkit.machines.Part;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
@@ -19,16 +20,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Several state machines in one log, under names. Each has its own commands, queries, events and part of the snapshots,
- * and is notified of ended sessions.
+ * Several state machines in one log, under names. Each has its own commands, queries, events, timers and part of the
+ * snapshots, and is notified of ended sessions.
  *
  * <pre>{@code
  * builder.stateMachine(StateMachines.of("orders", new Orders()).and("stock", new Stock()));
@@ -205,6 +208,13 @@ public final class StateMachines implements StateMachine {
     }
 
     @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return parts.values().stream()
+                .flatMap(part -> part.addressed(part.machine()).nextTimer().stream())
+                .min(Comparator.comparingLong(TimedCommand::dueAt));
+    }
+
+    @Override
     public void sessionEnded(ApplyContext context, long session) {
         resetPartsNotInForce(context);
         boolean isRevised = context.features() >= Levels.REVISED_RULES;
@@ -218,7 +228,7 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public List<?> wrappedStateMachines() {
-        return new Parts(parts.values(), () -> isShared |= parts.size() > 1);
+        return new Parts(this, parts.values(), () -> isShared |= parts.size() > 1);
     }
 
     @Override

@@ -50,6 +50,17 @@ final class CommandClock {
         ceiling = Math.max(ceiling, nanos);
     }
 
+    /** What {@link #millis} would return after this reading. Changes nothing. */
+    long millisAt(ClockReading now) {
+        CommandClock later = new CommandClock();
+        later.wallClock = wallClock;
+        later.ceiling = ceiling;
+        later.floor = floor;
+        later.readAt = Math.min(readAt, now.nanos());
+        later.read(now);
+        return later.millis();
+    }
+
     /** The timestamp of a command that is appended now, in milliseconds since 1970. */
     long millis() {
         return Math.max(floor, Math.min(wallClock, ceiling)) / NANOS_PER_MILLI;

@@ -297,6 +297,11 @@ public final class RaftCore {
         return role.isQuiet();
     }
 
+    /** The timestamp that a command would get now. Unlike a step, this does not wake a quiet group. */
+    public long timeOfLog(ClockReading now) {
+        return server.commandClock.millisAt(now);
+    }
+
     /** Whether a write to the log is not durable yet. */
     public boolean isWriting() {
         return server.outbox.hasPendingWrites();

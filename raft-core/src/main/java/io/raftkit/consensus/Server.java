@@ -57,7 +57,7 @@ final class Server {
     private long commitIndex;
     private long snapshotIndex;
     private long lastTimestamp;
-    private final CommandClock commandClock = new CommandClock();
+    final CommandClock commandClock = new CommandClock();
     private ClockReading now;
     private NodeId sender;
     private boolean hasClockJumped;

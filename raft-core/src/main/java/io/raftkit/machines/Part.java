@@ -7,11 +7,13 @@ import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.TimerSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,6 +89,13 @@ public final class Part implements RiskSource {
     public ApplyContext contextOf(ApplyContext context) {
         return context.withPublisher(
                 event -> context.publish(isFirst ? Events.ofFirst(address, event) : address.on(event)));
+    }
+
+    /** Puts the address on the commands of timers. The first needs none, so members without names can apply them. */
+    public TimerSource<Bytes> addressed(TimerSource<Bytes> timers) {
+        UnaryOperator<Bytes> addressing =
+                command -> isFirst && Address.in(command) == null ? command : address.on(command);
+        return () -> timers.nextTimer().map(timer -> timer.map(addressing));
     }
 
     /**

@@ -1,18 +1,24 @@
 package io.raftkit.machines;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.TimerSource;
 import java.util.AbstractList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
 public final class Parts extends AbstractList<StateMachine> implements RiskSource {
+    private final StateMachine owner;
     private final List<Part> parts;
     private final Runnable share;
 
-    public Parts(Collection<Part> parts, Runnable share) {
+    public Parts(StateMachine owner, Collection<Part> parts, Runnable share) {
+        this.owner = owner;
         this.parts = List.copyOf(parts);
         this.share = share;
     }
@@ -21,6 +27,21 @@ public final class Parts extends AbstractList<StateMachine> implements RiskSourc
     public int captureAll() {
         share.run();
         return parts.stream().mapToInt(Part::since).max().orElse(0);
+    }
+
+    /** The timers of each state machine in {@code machine} by its path of names, or else its own under "". */
+    public static Map<String, TimerSource<Bytes>> timersOf(StateMachine machine) {
+        if (!(machine.wrappedStateMachines() instanceof Parts named && named.owner.equals(machine))) {
+            return Map.of("", machine);
+        }
+        Map<String, TimerSource<Bytes>> timers = new LinkedHashMap<>();
+        for (Part part : named.parts) {
+            String name = part.address().name();
+            timersOf(part.machine())
+                    .forEach((inner, source) ->
+                            timers.put(inner.isEmpty() ? name : name + " > " + inner, part.addressed(source)));
+        }
+        return timers;
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.StartedNode;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
@@ -94,6 +95,7 @@ interface NodeComponent extends StartedNode {
                 @BindsInstance RecoveredLog log,
                 @BindsInstance StateOwner owner,
                 @BindsInstance StateTrust trust,
+                @BindsInstance ClientRequests requests,
                 @BindsInstance RaftCore core);
     }
 }

@@ -161,8 +161,8 @@ public final class NodeRuntime implements AutoCloseable {
 
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
-            NodeComponent wired =
-                    DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, trust, core);
+            NodeComponent wired = DaggerNodeComponent.factory()
+                    .create(ports, early, settings, loops, log, owner, trust, requests, core);
             early.lifecycle().onFailure(cause -> failed(wired, cause));
             early.diskPolicy()
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));

@@ -28,6 +28,7 @@ import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.SessionExpiry;
 import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.timer.LeaderTimers;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver.Stage;
 import jakarta.inject.Inject;
@@ -59,6 +60,7 @@ final class RaftLoop implements Effect.Visitor {
     private final ApplyLag lag;
     private final JoinRequests joins;
     private final SessionExpiry sessionExpiry;
+    private final LeaderTimers timers;
     private final Gauges gauges;
     private final ServiceProbe probe;
     private final StateRebuild rebuild;
@@ -100,6 +102,7 @@ final class RaftLoop implements Effect.Visitor {
             ApplyLag lag,
             JoinRequests joins,
             SessionExpiry sessionExpiry,
+            LeaderTimers timers,
             Gauges gauges,
             ServiceProbe probe,
             StateRebuild rebuild,
@@ -126,6 +129,7 @@ final class RaftLoop implements Effect.Visitor {
         this.lag = lag;
         this.joins = joins;
         this.sessionExpiry = sessionExpiry;
+        this.timers = timers;
         this.gauges = gauges;
         this.probe = probe;
         this.rebuild = rebuild;
@@ -398,6 +402,7 @@ final class RaftLoop implements Effect.Visitor {
         lastChange = changed;
         sessionExpiry.roleChanged(changed);
         reporter.roleChanged(changed);
+        timers.roleChanged(changed);
     }
 
     @Override

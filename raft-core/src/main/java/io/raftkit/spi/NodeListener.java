@@ -17,8 +17,18 @@ public interface NodeListener {
     /** Ignores all events. */
     NodeListener NONE = new NodeListener() {};
 
-    /** The role, term or leader has changed. A node that fails reports that it no longer leads. */
+    /**
+     * The role, term or leader has changed. A node that fails reports that it no longer leads. The state of a new
+     * leader may still lack committed commands: begin a leader's work in {@link #leaderReady}, and end it here.
+     */
     default void roleChanged(NodeStatus status) {}
+
+    /**
+     * This node leads, and has applied an entry of its own term, so its state contains all commands that earlier
+     * leaders have committed. Called at most once a term, between the calls of {@link #roleChanged} that begin and end
+     * the leadership. It is no lock: a former leader may not know yet that it was replaced.
+     */
+    default void leaderReady(long term) {}
 
     /** A new configuration is in force. */
     default void configurationChanged(Configuration configuration) {}

@@ -2,10 +2,12 @@ package io.raftkit.spi;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.TimedCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
@@ -19,7 +21,7 @@ import java.util.function.Consumer;
  * <p>Each node needs a new, empty object, also when it starts again: the node restores the latest snapshot, and applies
  * all later commands once more.
  */
-public interface StateMachine {
+public interface StateMachine extends TimerSource<Bytes> {
     /**
      * Applies a committed command.
      *
@@ -61,6 +63,11 @@ public interface StateMachine {
      * session held. Called like {@link #apply}, at the same place in the log on every server.
      */
     default void sessionEnded(ApplyContext context, long session) {}
+
+    @Override
+    default Optional<TimedCommand<Bytes>> nextTimer() {
+        return Optional.empty();
+    }
 
     /**
      * The state machines, typed or not, to which this one passes its calls; none by default. A wrapper returns them, so

@@ -2,11 +2,13 @@ package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -97,6 +99,11 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource {
     @Override
     public void restore(InputStream source) throws IOException {
         machine.restore(source);
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer().map(timer -> commands.exclusively(() -> timer.map(protocol.commands()::encode)));
     }
 
     @Override

@@ -1,10 +1,13 @@
 package io.raftkit.typed;
 
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.TimerSource;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 
 /**
  * A {@link StateMachine} whose commands, queries and results are values. The same rules apply. Its state is on the
@@ -14,7 +17,7 @@ import java.io.InputStream;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public interface TypedStateMachine<C, Q, R> {
+public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
     /** Applies a committed command. See {@link StateMachine#apply}. */
     R apply(ApplyContext context, C command);
 
@@ -29,4 +32,9 @@ public interface TypedStateMachine<C, Q, R> {
 
     /** A client's session has ended. See {@link StateMachine#sessionEnded}. */
     default void sessionEnded(ApplyContext context, long session) {}
+
+    @Override
+    default Optional<TimedCommand<C>> nextTimer() {
+        return Optional.empty();
+    }
 }

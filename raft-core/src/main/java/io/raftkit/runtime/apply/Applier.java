@@ -31,6 +31,7 @@ import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.timer.LeaderTimers;
 import io.raftkit.spi.NodeObserver.Stage;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -59,6 +60,7 @@ public final class Applier {
     private final ApplicationState application;
     private final ReplicatedState state;
     private final SessionExpiry sessionExpiry;
+    private final LeaderTimers timers;
     private final EventFeed events;
     private final RunChecksums checksums;
     private final ReplicaComparison comparison;
@@ -104,6 +106,7 @@ public final class Applier {
             ApplicationState application,
             ReplicatedState state,
             SessionExpiry sessionExpiry,
+            LeaderTimers timers,
             EventFeed events,
             RunChecksums checksums,
             ReplicaComparison comparison,
@@ -122,6 +125,7 @@ public final class Applier {
         this.application = application;
         this.state = state;
         this.sessionExpiry = sessionExpiry;
+        this.timers = timers;
         this.events = events;
         this.checksums = checksums;
         this.comparison = comparison;
@@ -201,6 +205,7 @@ public final class Applier {
         }
         reads.applied(lastApplied);
         events.deliver();
+        timers.applied(lastTerm);
         sessionExpiry.applied(proposals::propose);
         long bytes = LogEntry.sizeBytes(entries);
         committer.applied(lastApplied, bytes); // first: a snapshot may commit the state
@@ -416,6 +421,7 @@ public final class Applier {
     private void suspend() {
         isHalfRestored = true;
         reads.suspend();
+        timers.suspend();
         committer.restoring();
         snapshotTaker.restoring();
     }
@@ -477,6 +483,7 @@ public final class Applier {
         proposals.skippedTo(lastApplied);
         reads.applied(lastApplied);
         events.restored(lastApplied);
+        timers.applied(lastTerm);
         comparison.restored(lastApplied);
         sessionExpiry.applied(proposals::propose);
         committer.restored(snapshot);

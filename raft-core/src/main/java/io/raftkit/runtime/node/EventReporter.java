@@ -46,6 +46,9 @@ public final class EventReporter implements RiskSource {
     private volatile @Nullable Runnable runningCall;
     private volatile @Nullable Runnable heldUpCall;
 
+    /** The term in which the listener knows this node as the leader, or 0. On its loop. */
+    private long announcedTerm;
+
     EventReporter(
             NodeSettings settings,
             NodeListener listener,
@@ -120,7 +123,21 @@ public final class EventReporter implements RiskSource {
         watch.roleChanged(status);
         info(LOG, "{} {} in term {}, leader {}", settings, status.role(), status.term(), leader);
         measurements.report(each -> each.roleChanged(status));
-        callListener(() -> listener.roleChanged(status));
+        callListener(() -> {
+            announcedTerm = status.isLeader() ? status.term() : 0;
+            listener.roleChanged(status);
+        });
+    }
+
+    /** Reports that this leader has applied an entry of its term. */
+    public void leaderReady(long term) {
+        if (!DefaultMethods.isInherited(listener, "leaderReady")) {
+            callListener(() -> {
+                if (announcedTerm == term) { // otherwise the end of the leadership has overtaken this event
+                    listener.leaderReady(term);
+                }
+            });
+        }
     }
 
     /** Reports a configuration. One that precedes this node's removal may arrive late, and does not undo it. */

@@ -1,11 +1,13 @@
 package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Commits a durable state machine as a node does: now and then, before each capture, and after it was restored. */
@@ -48,6 +50,11 @@ final class CommittingStateMachine implements StateMachine {
     @Override
     public Bytes comparedPart(Bytes command, Bytes result) {
         return machine.comparedPart(command, result);
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer();
     }
 
     @Override

@@ -1,0 +1,198 @@
+package io.raftkit.runtime.timer;
+
+import io.raftkit.consensus.RaftCore;
+import io.raftkit.machines.Parts;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.TimedCommand;
+import io.raftkit.runtime.node.EarlyParts;
+import io.raftkit.runtime.node.EventReporter;
+import io.raftkit.runtime.node.Lifecycle;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.request.ClientRequests;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Announces that a leader is ready, and from then on proposes the commands of the state's timers (ADR 0058).
+ *
+ * <pre>
+ *   raft loop: read the time of the log ──▶ apply loop: ask the state ──▶ due: propose, await the outcome, pause
+ *                                                                     └─▶ not due: wait
+ * </pre>
+ *
+ * <p>Nothing is scheduled until the state has a timer. On the apply loop, unless stated.
+ */
+@NodeScope
+public final class LeaderTimers {
+    /** The longest wait, which bounds the delay after a jump of the clock. */
+    private static final long MAX_WAIT_MILLIS = 10_000;
+
+    private final RaftCore core;
+    private final ClientRequests requests;
+    private final NodeLoops loops;
+    private final Lifecycle lifecycle;
+    private final EventReporter reporter;
+
+    /** One for each state machine. They take turns, so that one that is stuck or busy delays no other. */
+    private final List<TimerLane> lanes = new ArrayList<>();
+
+    /** The times of the scheduled checks, which a loop cannot cancel. */
+    private final NavigableSet<Long> checks = new TreeSet<>();
+
+    /** The term in which this node leads; 0 if it does not. */
+    private volatile long leadingTerm;
+
+    private long readyTerm;
+    private boolean isSuspended;
+    private boolean isInFlight;
+    private long pausedUntil = Long.MIN_VALUE;
+    private volatile boolean hasHadTimers;
+
+    @Inject
+    LeaderTimers(
+            RaftCore core,
+            ClientRequests requests,
+            ApplicationState application,
+            NodeSettings settings,
+            NodeLoops loops,
+            EarlyParts early) {
+        this.core = core;
+        this.requests = requests;
+        this.loops = loops;
+        this.lifecycle = early.lifecycle();
+        this.reporter = early.reporter();
+        Parts.timersOf(application.machine()).forEach((name, source) -> {
+            String subject = (settings + ": the timers of the state machine " + name).strip();
+            lanes.add(new TimerLane(subject, source, early.risks()));
+        });
+        HiddenTimers.in(application.machine())
+                .forEach(hidden ->
+                        lanes.add(new TimerLane(settings + ": the timers of " + hidden.name(), hidden, early.risks())));
+    }
+
+    /** Notes a change of role or term. On the raft loop, after it was reported. */
+    public void roleChanged(NodeStatus status) {
+        leadingTerm = status.isLeader() ? status.term() : 0;
+        if (hasHadTimers) {
+            loops.apply().execute(lifecycle.guard(() -> lanes.forEach(TimerLane::reset)));
+        }
+    }
+
+    /** The state must not be asked until the next call of {@link #applied}. */
+    public void suspend() {
+        isSuspended = true;
+    }
+
+    /** The state has changed, and its last entry is of this term. */
+    public void applied(long term) {
+        isSuspended = false;
+        if (term != leadingTerm) {
+            return;
+        }
+        if (term != readyTerm) {
+            readyTerm = term;
+            isInFlight = false; // the proposal of an earlier term may stay undecided until its timeout
+            reporter.leaderReady(term);
+        }
+        if (hasHadTimers || hasTimer()) {
+            hasHadTimers = true;
+            checkAt(loops.apply().nanoTime() + TimerLane.PAUSE_NANOS); // once for many batches
+        }
+    }
+
+    private boolean hasTimer() {
+        for (TimerLane lane : lanes) {
+            if (!lane.isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Does nothing if an earlier check is pending, because each check schedules the next one. */
+    private void checkAt(long at) {
+        if (checks.floor(at) != null) {
+            return;
+        }
+        checks.add(at);
+        EventLoop raft = loops.raft();
+        raft.schedule(at - loops.apply().nanoTime(), lifecycle.guard(() -> {
+            long timeOfLog = core.timeOfLog(raft.clocks());
+            long readAt = loops.apply().nanoTime();
+            loops.apply().execute(lifecycle.guard(() -> {
+                checks.remove(at);
+                check(timeOfLog, readAt);
+            }));
+        }));
+    }
+
+    private void check(long timeOfLog, long readAt) {
+        if (readyTerm != leadingTerm || isSuspended || isInFlight) {
+            return;
+        }
+        if (readAt < pausedUntil) {
+            checkAt(pausedUntil);
+            return;
+        }
+        for (TimerLane lane : lanes) {
+            TimedCommand<Bytes> timer = lane.next(timeOfLog, readAt);
+            if (timer != null && timer.dueAt() > timeOfLog) {
+                checkAt(readAt + waitNanos(timer.dueAt() - timeOfLog));
+            } else if (readAt < lane.retryAt()) {
+                checkAt(lane.retryAt());
+            } else if (timer != null) {
+                propose(lane, timer);
+                return;
+            }
+        }
+    }
+
+    /** Half of the time, because that of the log may run at twice the normal speed (ADR 0021). */
+    private static long waitNanos(long millisLeft) {
+        return TimeUnit.MILLISECONDS.toNanos(Math.min(millisLeft - millisLeft / 2, MAX_WAIT_MILLIS));
+    }
+
+    private void propose(TimerLane lane, TimedCommand<Bytes> timer) {
+        lanes.remove(lane);
+        lanes.add(lane);
+        isInFlight = true;
+        long term = readyTerm;
+        var unused = send(timer.command())
+                .whenComplete((result, failure) -> loops.apply().execute(lifecycle.guard(() -> {
+                    if (term == leadingTerm) {
+                        decided(lane, timer, failure);
+                    }
+                })));
+    }
+
+    private CompletableFuture<Bytes> send(Bytes command) {
+        try {
+            return requests.propose(command);
+        } catch (IllegalArgumentException tooLong) {
+            return CompletableFuture.failedFuture(tooLong);
+        }
+    }
+
+    private void decided(TimerLane lane, TimedCommand<Bytes> timer, @Nullable Throwable failure) {
+        long now = loops.apply().nanoTime();
+        if (failure == null) {
+            lane.applied(timer, now);
+        } else {
+            lane.refused(failure, now);
+        }
+        isInFlight = false;
+        pausedUntil = now + TimerLane.PAUSE_NANOS;
+        checkAt(pausedUntil);
+    }
+}

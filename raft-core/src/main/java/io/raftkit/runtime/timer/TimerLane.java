@@ -1,0 +1,134 @@
+package io.raftkit.runtime.timer;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
+import io.raftkit.runtime.node.Risks;
+import io.raftkit.spi.TimerSource;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The timers of one state machine: backs off while they make no progress, and reports a risk if that lasts. */
+final class TimerLane {
+    private static final Logger LOG = LoggerFactory.getLogger(TimerLane.class);
+
+    /** Between two commands of timers. */
+    static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RISK_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A command that works in portions leaves the same timer behind. After so many, it counts as having no effect. */
+    private static final int MAX_REPEATS = 100;
+
+    private final String subject;
+    private final TimerSource<Bytes> source;
+    private final Risks risks;
+
+    private @Nullable TimedCommand<Bytes> lastApplied;
+    private long repeats;
+
+    /** 0 unless the latest attempt has failed. */
+    private long backoff;
+
+    private long failingSince;
+    private long retryAt = Long.MIN_VALUE;
+    private boolean isLogged;
+
+    /** The subject names the node and the state machine in messages. */
+    TimerLane(String subject, TimerSource<Bytes> source, Risks risks) {
+        this.subject = subject;
+        this.source = source;
+        this.risks = risks;
+    }
+
+    boolean isEmpty() {
+        try {
+            return source.nextTimer().isEmpty();
+        } catch (RuntimeException | StackOverflowError e) {
+            return false; // next() reports it
+        }
+    }
+
+    /** The next timer; null if there is none, or it cannot be proposed. */
+    @Nullable
+    TimedCommand<Bytes> next(long timeOfLog, long now) {
+        if (now < retryAt) {
+            return null;
+        }
+        TimedCommand<Bytes> timer;
+        try {
+            timer = source.nextTimer().orElse(null);
+        } catch (RuntimeException | StackOverflowError e) {
+            failed("nextTimer() or the codec throws " + e.getClass().getName() + ". The log has the stack", e, now);
+            return null;
+        }
+        if (timer == null || timer.dueAt() > timeOfLog) {
+            reset();
+        } else if (source instanceof HiddenTimers hidden) {
+            failed(hidden.problem(), null, now);
+            return null;
+        }
+        return timer;
+    }
+
+    /** The end of the backoff, by the monotonic clock. */
+    long retryAt() {
+        return retryAt;
+    }
+
+    void applied(TimedCommand<Bytes> timer, long now) {
+        repeats = timer.equals(lastApplied) ? repeats + 1 : 0;
+        lastApplied = timer;
+        if (repeats < MAX_REPEATS) {
+            endBackoff();
+        } else {
+            failed(
+                    "a command is applied again and again, but its timer stays due. Let apply remove or move it",
+                    null,
+                    now);
+        }
+    }
+
+    /** The risk leaves out the message, which may quote the command: the role monitor sees risks. */
+    void refused(Throwable cause, long now) {
+        failed(
+                "a command fails with " + cause.getClass().getSimpleName() + ". The log has the reason; if the command"
+                        + " needs a new version, finish the upgrade",
+                cause,
+                now);
+    }
+
+    private void failed(String reason, @Nullable Throwable cause, long now) {
+        if (backoff == 0) {
+            failingSince = now;
+        }
+        backoff = Math.min(2 * Math.max(backoff, PAUSE_NANOS), MAX_BACKOFF_NANOS);
+        retryAt = now + backoff;
+        String description = subject + " are stuck: " + reason;
+        if (now - failingSince >= MAX_BACKOFF_NANOS && !isLogged) { // not for the moment of a handover
+            isLogged = true;
+            LOG.warn("{}", description, cause);
+        }
+        if (now - failingSince >= RISK_NANOS) {
+            risks.begin(subject, Risk.Kind.OTHER, description);
+        }
+    }
+
+    /** Forgets all attempts. */
+    void reset() {
+        lastApplied = null;
+        endBackoff();
+    }
+
+    private void endBackoff() {
+        if (backoff != 0) {
+            backoff = 0;
+            retryAt = Long.MIN_VALUE;
+            isLogged = false;
+            risks.end(subject);
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.raftkit.spi;
+
+import io.raftkit.model.TimedCommand;
+import java.util.Optional;
+
+/**
+ * The timers of a state machine, typed or not. They are part of its state, so they survive snapshots, restores and
+ * elections.
+ *
+ * @param <C> the type of commands
+ */
+public interface TimerSource<C> {
+    /**
+     * The earliest timer of the present state; empty if there is none. A {@linkplain NodeListener#leaderReady ready
+     * leader} proposes its command, without a session, once the time of the log has reached it. It proposes one at a
+     * time, with a pause of 10 ms, and tries again after a refusal.
+     *
+     * <p>The command may be committed twice, after its timer was cancelled, or early if the leader or its clock has
+     * just changed. So {@code apply} must check by {@code ApplyContext.timestamp()} what is due, and then remove or
+     * move the timer.
+     *
+     * <p>Called often on the apply loop: it must be cheap, must not change the state, and must not use a clock. A
+     * wrapper passes the call on.
+     */
+    Optional<TimedCommand<C>> nextTimer();
+}

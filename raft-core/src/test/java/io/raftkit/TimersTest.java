@@ -1,0 +1,280 @@
+package io.raftkit;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.fixtures.Alarms;
+import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
+import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.TimerSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The ready leader and its timers. */
+class TimersTest {
+    private static final List<String> IDS = List.of("a", "b", "c");
+
+    @AutoClose
+    private final VirtualCluster cluster = new VirtualCluster();
+
+    private final Map<String, Alarms> states = new TreeMap<>();
+
+    private void start(Supplier<Alarms> machines) {
+        start(machines, RaftNodeBuilder::stateMachine);
+    }
+
+    private void start(Supplier<Alarms> machines, BiFunction<RaftNodeBuilder, Alarms, RaftNodeBuilder> settings) {
+        for (String id : IDS) {
+            Alarms state = machines.get();
+            states.put(id, state);
+            cluster.start(
+                    id,
+                    node -> settings.apply(
+                            node.members(
+                                    IDS.stream().map(VirtualCluster::endpoint).toList()),
+                            state));
+        }
+        cluster.pass(ofSeconds(4));
+    }
+
+    private void set(Duration time) {
+        cluster.get(cluster.leader().propose(Alarms.in(time)));
+    }
+
+    private List<Long> delays() {
+        return Objects.requireNonNull(states.get(cluster.leaderId())).delays;
+    }
+
+    private void assertOneRingWithin(long millis) {
+        assertThat(delays())
+                .singleElement()
+                .satisfies(delay -> assertThat(delay).isBetween(0L, millis));
+    }
+
+    private static List<String> risks(RaftNode node) {
+        return node.risks().stream()
+                .map(Risk::description)
+                .filter(text -> text.contains("timers"))
+                .toList();
+    }
+
+    @Test
+    void leaderIsReadyOnlyWhenItsStateHasAllEarlierCommands() {
+        start(Alarms::new);
+        for (int i = 0; i < 100; i++) {
+            set(Duration.ofDays(1));
+        }
+        cluster.close();
+        List<String> seen = new ArrayList<>();
+
+        start(
+                Alarms::new,
+                (node, state) -> node.stateMachine(state)
+                        .config(RaftConfig.builder().maxBatchBytes(512).build())
+                        .listener(new NodeListener() {
+                            @Override
+                            public void roleChanged(NodeStatus status) {
+                                if (status.isLeader()) {
+                                    seen.add("leads " + status.term());
+                                }
+                            }
+
+                            @Override
+                            public void leaderReady(long term) {
+                                seen.add("ready " + term + " with "
+                                        + state.query(Bytes.EMPTY).toUtf8());
+                            }
+                        }));
+        set(Duration.ofDays(1));
+
+        long term = cluster.leader().status().term();
+        assertThat(seen).containsExactly("leads " + term, "ready " + term + " with 100");
+    }
+
+    @Test
+    void timerTakesOneEntryAtItsTimeAlsoIfALaterOneWasSetFirst() {
+        start(Alarms::new);
+        set(Duration.ofDays(1_000_000));
+        cluster.pass(ofSeconds(1));
+        set(ofMillis(1500));
+        long before = cluster.leader().status().lastIndex();
+
+        cluster.pass(ofSeconds(30));
+
+        assertOneRingWithin(5);
+        assertThat(cluster.leader().status().lastIndex()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void nextLeaderFiresAsSoonAsItIsElected() {
+        start(Alarms::new);
+        set(ofMillis(100));
+        RaftNode first = cluster.leader();
+        cluster.cut(cluster.leaderId(), ofSeconds(20));
+
+        cluster.await(() -> IDS.stream()
+                .map(cluster::node)
+                .anyMatch(node -> !node.equals(first) && node.status().isLeader()));
+        cluster.pass(ofMillis(30));
+
+        assertOneRingWithin(2 * VirtualCluster.ELECTION_TIMEOUT.toMillis());
+        assertThat(first.status().lastIndex())
+                .as("one in flight")
+                .isEqualTo(first.status().commitIndex() + 1);
+    }
+
+    @Test
+    void timerInASnapshotFiresAfterAllNodesWereDown() {
+        start(Alarms::new);
+        set(Duration.ofHours(1));
+        cluster.pass(ofSeconds(1));
+        IDS.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        cluster.close();
+        cluster.pass(Duration.ofHours(1));
+
+        start(Alarms::new);
+
+        assertOneRingWithin(5000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1})
+    void timeOfTheLogDecidesWhenTheWallClockJumps(int hours) {
+        cluster.pass(Duration.ofDays(1));
+        start(Alarms::new);
+        set(ofSeconds(30));
+        cluster.loop.suspended(Duration.ofHours(hours));
+
+        cluster.pass(ofSeconds(40));
+
+        assertOneRingWithin(5);
+    }
+
+    @Test
+    void timersThatAreDueTogetherHaveAPauseBetweenThem() {
+        start(Alarms::new);
+        for (int i = 0; i < 50; i++) {
+            set(ofSeconds(1));
+        }
+        cluster.await(() -> !delays().isEmpty());
+
+        cluster.pass(ofMillis(100));
+        assertThat(delays()).hasSizeBetween(5, 11);
+        cluster.pass(ofSeconds(1));
+        assertThat(delays()).hasSize(50).doesNotContain(-1L);
+    }
+
+    @Test
+    void commandThatNeedsANewVersionWaitsForIt() {
+        AtomicInteger attempts = new AtomicInteger();
+        Supplier<Alarms> machines = () -> new Alarms() {
+            @Override
+            public OptionalInt check(Bytes command) {
+                attempts.incrementAndGet();
+                return OptionalInt.of(command.equals(RING) ? 2 : 0);
+            }
+        };
+        Iterator<Integer> versions = List.of(2, 2, 1).iterator();
+        start(machines, (node, state) -> node.stateMachine(state).applicationVersion(versions.next()));
+        cluster.awaitLeaderOtherThan("c");
+        set(ofSeconds(1));
+
+        cluster.pass(ofSeconds(50));
+        assertThat(risks(cluster.leader())).isEmpty();
+        cluster.pass(ofSeconds(15));
+        assertThat(risks(cluster.leader())).singleElement().asString().contains("finish the upgrade");
+        assertThat(attempts).hasValueBetween(60, 75);
+        assertThat(delays()).isEmpty();
+
+        cluster.stop("c");
+        cluster.start("c", node -> node.stateMachine(machines.get()).applicationVersion(2));
+        cluster.pass(ofSeconds(5));
+        assertThat(delays()).hasSize(1);
+        assertThat(risks(cluster.leader())).isEmpty();
+    }
+
+    static Stream<Arguments> stuckTimers() {
+        Bytes tooLong = Bytes.wrap(new byte[RaftConfig.DEFAULTS.maxCommandBytes() + 1]);
+        return Stream.of(
+                stuck("stays due", () -> Optional.of(new TimedCommand<>(Long.MIN_VALUE, Alarms.RING))),
+                stuck("fails with IllegalArgumentException", () -> Optional.of(new TimedCommand<>(0, tooLong))),
+                stuck("throws java.lang.IllegalStateException", () -> {
+                    throw new IllegalStateException("a bug");
+                }));
+    }
+
+    private static Arguments stuck(String reason, TimerSource<Bytes> source) {
+        return Arguments.of(reason, source);
+    }
+
+    @ParameterizedTest
+    @MethodSource("stuckTimers")
+    void stuckTimerIsARiskOfTheLeaderAndDelaysNoOtherStateMachine(String reason, TimerSource<Bytes> source) {
+        class Stuck extends Alarms {
+            @Override
+            public Optional<TimedCommand<Bytes>> nextTimer() {
+                return source.nextTimer();
+            }
+        }
+        start(
+                Alarms::new,
+                (node, state) -> node.stateMachine(StateMachines.of(
+                        "outer", StateMachines.of("stuck", new Stuck()).and("good", state))));
+        RaftNode leader = cluster.leader();
+        Session session = cluster.get(Session.open(leader.machine("outer").machine("good")));
+        cluster.get(session.propose(Alarms.in(ofSeconds(5))));
+        session.close();
+
+        cluster.pass(ofSeconds(65));
+
+        assertOneRingWithin(20);
+        assertThat(leader.status().lastIndex()).isLessThan(200);
+        assertThat(risks(leader)).singleElement().asString().contains("outer > stuck", reason);
+        cluster.awaitLeaderOtherThan(cluster.leaderId());
+        assertThat(risks(leader)).isEmpty();
+    }
+
+    @Test
+    void wrapperThatHidesAnOverdueTimerIsNamed() {
+        start(
+                Alarms::new,
+                (node, state) -> node.stateMachine(new Text() {
+                    @Override
+                    public Bytes apply(ApplyContext context, Bytes command) {
+                        return state.apply(context, command);
+                    }
+                }));
+        set(ofSeconds(1));
+
+        cluster.pass(ofSeconds(65));
+
+        assertThat(risks(cluster.leader()))
+                .singleElement()
+                .asString()
+                .contains("TimersTest$", "must pass on nextTimer()");
+    }
+}
