@@ -2,6 +2,7 @@ package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.shapes.CommandProbe;
 import io.raftkit.shapes.Described;
 import io.raftkit.shapes.Shaped;
@@ -121,6 +122,11 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     @Override
     public void restore(InputStream source) throws IOException {
         machine.restore(source);
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer().map(timer -> commands.exclusively(() -> timer.map(protocol.commands()::encode)));
     }
 
     @Override

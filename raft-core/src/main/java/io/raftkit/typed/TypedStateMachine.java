@@ -1,9 +1,11 @@
 package io.raftkit.typed;
 
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.TimerSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -16,7 +18,7 @@ import java.util.Optional;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public interface TypedStateMachine<C, Q, R> {
+public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
     /** Applies a committed command. See {@link StateMachine#apply}. */
     R apply(ApplyContext context, C command);
 
@@ -36,4 +38,9 @@ public interface TypedStateMachine<C, Q, R> {
 
     /** A client's session has ended. See {@link StateMachine#sessionEnded}. */
     default void sessionEnded(ApplyContext context, long session) {}
+
+    @Override
+    default Optional<TimedCommand<C>> nextTimer() {
+        return Optional.empty();
+    }
 }

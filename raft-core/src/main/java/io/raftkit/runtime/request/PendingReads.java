@@ -120,12 +120,10 @@ public final class PendingReads {
     }
 
     /** Reads a state that has applied {@code index}; the present state if that is 0. */
-    CompletableFuture<Bytes> readAt(long index, Bytes query) {
+    CompletableFuture<Bytes> readAt(long index, @Nullable Bytes query) {
         Read answer = new Read(query, isOwnThread);
         ReadBatch started = add(index == 0 ? Source.NONE : Source.CLIENT, index, answer);
-    CompletableFuture<Bytes> readAt(long index, @Nullable Bytes query) {
-        Read answer = new Read(query);
-        Batch started = add(index == 0 ? Source.NONE : Source.CLIENT, index, answer);
+
         if (started != null) {
             apply.execute(lifecycle.guard(() -> awaitIndex(seal(started), index)));
         }

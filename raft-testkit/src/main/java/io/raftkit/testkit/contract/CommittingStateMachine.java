@@ -1,6 +1,7 @@
 package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
@@ -50,6 +51,11 @@ final class CommittingStateMachine implements StateMachine {
     @Override
     public Bytes comparedPart(Bytes command, Bytes result) {
         return machine.comparedPart(command, result);
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer();
     }
 
     @Override
