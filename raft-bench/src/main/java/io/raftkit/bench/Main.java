@@ -15,6 +15,7 @@ import io.raftkit.bench.scenario.CatchUpCommand;
 import io.raftkit.bench.scenario.ChecksumsCommand;
 import io.raftkit.bench.scenario.CompressionCommand;
 import io.raftkit.bench.scenario.JoinCommand;
+import io.raftkit.bench.scenario.OverloadCommand;
 import io.raftkit.bench.scenario.SessionsCommand;
 import io.raftkit.bench.scenario.SnapshotUnderLoadCommand;
 import io.raftkit.bench.scenario.StartOnDiskCommand;
@@ -41,6 +42,7 @@ import picocli.CommandLine.ScopeType;
             CompressionCommand.class,
             JoinCommand.class,
             VisibilityCommand.class,
+            OverloadCommand.class,
             SessionsCommand.class,
             SnapshotUnderLoadCommand.class,
             StartOnDiskCommand.class,

@@ -25,6 +25,7 @@ class ScenariosIT {
             new Run("checksums", "--brief 1", "TCP and disk: +on / off = [0-9.]*[1-9]"),
             new Run("compression", "--brief", "lz4 +random .*% +[1-9]"),
             new Run("join", "4 1", "new member . [0-9.]*[1-9]"),
+            new Run("overload", "--brief", "SESSIONS at .* normal after"),
             new Run("sessions", "--brief", "(?s)result:.*session 1024 concurrent: +[1-9]"),
             new Run("snapshot-under-load", "--brief 4", "all nodes have the same state"),
             new Run("start-on-disk", "data 100 200", "until a local read \\(100 bytes\\)"),

@@ -138,4 +138,20 @@ class HostPortIT {
             assertThat(client.receive(2).kind()).isEqualTo(Kind.FAILURE);
         }
     }
+
+    @Test
+    void anOldClientGetsNoStatusWhileItsQueryIsExecuted() throws Exception {
+        hosts.create("orders", "n1");
+        try (Connection client = new Connection(ClientHandshake.GROUPS_REVISION)) {
+            client.send("orders", Kind.ATTACH, 1, Bytes.EMPTY);
+            client.send("orders", Kind.READ, 2, ServedHosts.HANG);
+            hosts.awaitHanging();
+            client.send("orders", Kind.STATUS, 3, Bytes.EMPTY);
+            client.send("unknown", Kind.STATUS, 4, Bytes.EMPTY);
+            assertThat(client.receive(4).kind()).isEqualTo(Kind.FAILURE);
+            hosts.release();
+
+            assertThat(client.receive(3).kind()).isEqualTo(Kind.ANSWER);
+        }
+    }
 }

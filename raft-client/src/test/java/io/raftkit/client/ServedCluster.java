@@ -32,6 +32,9 @@ import java.util.stream.Stream;
 final class ServedCluster implements AutoCloseable {
     private static final int SECONDS = 120;
 
+    /** This query waits like a command that is held. */
+    static final Bytes SLOW = Bytes.utf8("slow");
+
     private final Function<String, ClientPortOptions> options;
     private final Map<String, Endpoint> addresses = new TreeMap<>();
     private final Map<String, ClientPort> ports = new TreeMap<>();
@@ -62,6 +65,9 @@ final class ServedCluster implements AutoCloseable {
         @Override
         public Bytes query(Bytes query) {
             queries.incrementAndGet();
+            if (query.equals(SLOW) && held.test(node)) {
+                mayApply.join();
+            }
             return Bytes.utf8(text.toString());
         }
 

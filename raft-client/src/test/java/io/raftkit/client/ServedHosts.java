@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /** Hosts in this process that serve clients over TCP. Each group counts its commands, and publishes the count. */
 final class ServedHosts implements AutoCloseable {
-    /** The state machine of this group does not return from this command until the hosts are closed. */
+    /** The state machine of this group does not return from this request until the hosts are closed. */
     static final Bytes HANG = Bytes.utf8("hang");
 
     private final MemoryNetwork network = new MemoryNetwork();
@@ -31,12 +31,22 @@ final class ServedHosts implements AutoCloseable {
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
     private final class Publishing extends Counter {
-        @Override
-        public Bytes apply(ApplyContext context, Bytes command) {
-            if (command.equals(HANG)) {
+        private void hangAt(Bytes request) {
+            if (request.equals(HANG)) {
                 hanging.complete(true);
                 released.join();
             }
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            hangAt(query);
+            return super.query(query);
+        }
+
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            hangAt(command);
             Bytes count = super.apply(context, command);
             context.publish(count);
             return count;

@@ -108,6 +108,26 @@ class StalledServerIT {
         }
     }
 
+    @Test
+    void aQueryStaysAtTheServerThatExecutesItWhileOtherCallsLeave() {
+        String leader = cluster.leader();
+        String follower = cluster.follower();
+        try (RaftClient client = at(follower, ClientOptions.DEFAULTS.requestTimeout(Duration.ofHours(1)))) {
+            get(Session.open(client, Duration.ofSeconds(3))).close(); // makes the client impatient
+            int before = cluster.queries();
+            cluster.holdCommands(follower);
+            CompletableFuture<Bytes> slow = client.query(ServedCluster.SLOW);
+            cluster.await("the query to begin", () -> cluster.queries() > before);
+            CompletableFuture<List<Published>> events = client.events(0);
+            get(cluster.node(leader).apply(Bytes.utf8("a ")));
+
+            assertThat(text(client)).isEqualTo("a ");
+            assertThat(get(events)).hasSize(1);
+            cluster.releaseCommands();
+            assertThat(get(slow)).isEqualTo(Bytes.EMPTY);
+        }
+    }
+
     /** The link needs three times {@code requestTimeout} for all, and a session's patience for the long command. */
     @Test
     void aSlowLinkCarriesEachCommandOnce() throws IOException {

@@ -68,7 +68,8 @@ final class ThreadLoop implements EventLoop, Runnable {
         tasks.add(task);
         if (isCurrentThread()) {
             isContinued = true;
-        } else if (isParked.get()) {
+        }
+        if (isParked.get()) {
             wake();
         } else if (!isStarted.get()) {
             start();

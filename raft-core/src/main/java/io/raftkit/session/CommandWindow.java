@@ -44,6 +44,9 @@ final class CommandWindow {
     /** The same in commands, which also limits new ones. It is lower after the leader has refused one for its backlog. */
     private long reachCommands = MAX_PENDING;
 
+    /** Only commands before this one are sent until {@link #queueAgain}: later ones would arrive behind a gap. */
+    private long gapAt = UNLIMITED;
+
     private long addedBytes;
     private long pendingBytes;
     private long lastSequence;
@@ -154,12 +157,15 @@ final class CommandWindow {
     }
 
     private boolean isInReach(Command next, Command first) {
-        return next.offset - first.offset < reachBytes && next.sequence - first.sequence < reachCommands;
+        return next.offset - first.offset < reachBytes
+                && next.sequence - first.sequence < reachCommands
+                && next.sequence < gapAt;
     }
 
     /** Notes that the leader had room only for the commands before this one. */
     void throttle(Command refused) {
         if (!refused.isDecided) {
+            gapAt = Math.min(gapAt, refused.sequence);
             reachCommands = Math.min(reachCommands, Math.max(MIN_REACH_COMMANDS, refused.sequence - oldest()));
         }
     }
@@ -175,7 +181,7 @@ final class CommandWindow {
 
     /** Notes a prompt answer, so that the reach doubles with each round trip. */
     void widen(Command answered, long maxBytes) {
-        reachCommands = Math.min(MAX_PENDING, reachCommands + 1);
+        reachCommands = Math.min(MAX_PENDING, reachCommands + (unsent.isEmpty() && gapAt == UNLIMITED ? 1 : 0));
         reachBytes += reachBytes == UNLIMITED ? 0 : answered.bytes.length();
         if (reachBytes > maxBytes) {
             reachBytes = UNLIMITED;
@@ -195,6 +201,7 @@ final class CommandWindow {
     /** Records that the outcome of a command is known, and moves the window to the first undecided one. */
     void decided(Command command) {
         command.isDecided = true;
+        gapAt = command.sequence >= gapAt ? UNLIMITED : gapAt;
         while (!pending.isEmpty() && pending.getFirst().isDecided) {
             pendingBytes -= pending.removeFirst().bytes.length();
         }
@@ -217,6 +224,22 @@ final class CommandWindow {
                 unsent.addLast(command);
             }
         }
+        gapAt = reachCommands < MAX_PENDING ? firstOutOfOrder() : UNLIMITED;
+    }
+
+    /** The first command in flight that has overtaken an earlier one, and so will have to be sent again. */
+    private long firstOutOfOrder() {
+        long latest = 0;
+        for (Command command : pending) {
+            if (command.isDecided) {
+                continue;
+            }
+            if (command.isInFlight() && command.attempt < latest) {
+                return command.sequence;
+            }
+            latest = command.isInFlight() ? command.attempt : Long.MAX_VALUE;
+        }
+        return UNLIMITED;
     }
 
     /** Removes all commands, and returns them. */

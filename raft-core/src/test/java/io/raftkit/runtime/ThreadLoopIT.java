@@ -285,4 +285,17 @@ class ThreadLoopIT {
         loop.execute(() -> done.add(1));
         assertThat(done).isEmpty();
     }
+
+    @Test
+    void workThatContinuesItselfDoesNotKeepATimerWaiting() {
+        loop.execute(() -> {
+            loop.schedule(1, () -> done.add(1));
+            long scheduled = loop.nanoTime();
+            Eventually.holds("the timer is due", () -> loop.nanoTime() > scheduled);
+            loop.execute(() -> done.add(2));
+        });
+        Eventually.holds("both have run", () -> done.size() == 2);
+
+        assertThat(done).containsExactly(1, 2);
+    }
 }

@@ -5,8 +5,6 @@ import io.raftkit.model.TimedCommand;
 import io.raftkit.runtime.node.DefaultMethods;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.TimerSource;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -29,8 +27,7 @@ record HiddenTimers(Object wrapper, TimerSource<?> inner) implements TimerSource
 
     private static void search(Object layer, Set<Object> seen, List<HiddenTimers> found) {
         boolean hides = DefaultMethods.isInherited(layer, "nextTimer");
-        List<?> declared = layer instanceof StateMachine machine ? machine.wrappedStateMachines() : List.of();
-        for (Object each : declared.isEmpty() ? fieldsOf(layer) : declared) {
+        for (Object each : DefaultMethods.wrappedBy(layer)) {
             if (each instanceof TimerSource<?> inner && seen.add(inner)) {
                 if (hides) {
                     found.add(new HiddenTimers(layer, inner));
@@ -38,25 +35,6 @@ record HiddenTimers(Object wrapper, TimerSource<?> inner) implements TimerSource
                 search(inner, seen, found);
             }
         }
-    }
-
-    /** A typed wrapper, or one that is older than {@code wrappedStateMachines}, does not name what it wraps. */
-    private static List<Object> fieldsOf(Object layer) {
-        List<Object> values = new ArrayList<>();
-        try {
-            for (Class<?> type = layer.getClass(); type != null; type = type.getSuperclass()) {
-                for (Field field : type.getDeclaredFields()) {
-                    if (TimerSource.class.isAssignableFrom(field.getType())
-                            && !Modifier.isStatic(field.getModifiers())
-                            && field.trySetAccessible()) {
-                        Optional.ofNullable(field.get(layer)).ifPresent(values::add);
-                    }
-                }
-            }
-        } catch (IllegalAccessException | NoClassDefFoundError e) {
-            // A field may have the type of an optional library that is absent. That must not fail the start.
-        }
-        return values;
     }
 
     @Override

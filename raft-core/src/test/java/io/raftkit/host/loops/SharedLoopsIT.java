@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +111,21 @@ class SharedLoopsIT {
         assertThat(stacks.get(0))
                 .hasMessageContaining("raftkit-h/orders-7-apply")
                 .hasStackTraceContaining("SharedLoopsIT");
+    }
+
+    @Test
+    void aLongTaskIsReportedOnlyWhenItMakesNoProgress() throws Exception {
+        WatchedLoop loop = (WatchedLoop) apply("orders-7");
+        AtomicLong looks = new AtomicLong();
+        CompletableFuture<Long> reportedAt = new CompletableFuture<>();
+        loop.watch(
+                Duration.ofMillis(50),
+                () -> Math.min(8, looks.incrementAndGet()),
+                stack -> reportedAt.complete(looks.get()));
+        loop.execute(release::join);
+
+        await("a report", reportedAt::isDone);
+        assertThat(reportedAt.get()).isEqualTo(10);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
@@ -408,6 +409,28 @@ class HttpConnectionTest {
             String answer = answers();
             assertThat(answer).as(each[0]).startsWith("HTTP/1.1 " + each[1]);
             assertThat(answer.substring(answer.indexOf("\r\n\r\n") + 4)).hasLineCount(1);
+        }
+    }
+
+    @Test
+    void aQueryThatWaitsForAnotherIsNotBegunAfterItsClientHasLeft() {
+        try (VirtualCluster cluster = VirtualCluster.of("n1")) {
+            List<CompletableFuture<Bytes>> queries = new ArrayList<>();
+            routes = request -> {
+                CompletableFuture<Bytes> query = cluster.leader().query(Bytes.EMPTY);
+                queries.add(query);
+                return query.thenApply(answer -> HttpResponse.text("answered"));
+            };
+            var unused = cluster.leader().query(Bytes.EMPTY).thenRun(() -> cluster.pass(Duration.ofMillis(30)));
+            for (int i = 0; i < 2; i++) {
+                channel.finishAndReleaseAll();
+                channel = connect(Access.open());
+                send("GET /report HTTP/1.1\n\n");
+            }
+            cluster.get(queries.get(1));
+
+            assertThat(queries.get(0)).isCompletedExceptionally();
+            assertThat(answers()).contains("answered");
         }
     }
 }

@@ -7,6 +7,7 @@ import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine.Commit;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,12 +15,15 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -338,5 +342,38 @@ class RocksDbStateTest {
             assertThatThrownBy(() -> written(state.capture())).hasMessageContaining("damaged");
             assertThat(state.verifier().damage()).isPresent();
         }
+    }
+
+    @Test
+    void aCapturedQuerySeesUncommittedChangesAndNoLaterOnes() throws IOException {
+        try (RocksDbState state = RocksDbState.open(directory)) {
+            SplittableRandom random = new SplittableRandom(1);
+            ColumnFamily family = state.family("a");
+            Map<QueryCapture<List<String>>, List<String>> expected = new LinkedHashMap<>();
+            for (int i = 1; i <= 3000; i++) {
+                family.put(Bytes.utf8("key " + random.nextInt(500)), Bytes.utf8("value " + i));
+                family.delete(Bytes.utf8("key " + random.nextInt(500)));
+                if (i % 70 == 0) {
+                    expected.put(state.captureQuery(frozen -> rowsOf(frozen.family("a"))), rowsOf(family));
+                } else if (i % 1000 == 0) {
+                    commit(state, "at " + i).finish();
+                }
+            }
+            state.restore(written(state.capture()).asInputStream());
+            commit(state, "restored").finish();
+
+            assertThat(expected).isNotEmpty().allSatisfy((capture, rows) -> {
+                assertThat(capture.answer()).isEqualTo(rows);
+                capture.close();
+            });
+        }
+    }
+
+    private static List<String> rowsOf(ColumnFamily family) {
+        List<String> rows = new ArrayList<>();
+        family.all()
+                .forEach(row ->
+                        rows.add(row.getKey().toUtf8() + "=" + row.getValue().toUtf8()));
+        return rows;
     }
 }

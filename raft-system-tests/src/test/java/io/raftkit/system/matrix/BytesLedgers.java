@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -10,6 +11,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
+import java.util.Optional;
 import org.mapdb.Serializer;
 
 /** The {@link Ledger} as state machines whose commands are bytes. */
@@ -36,6 +38,11 @@ final class BytesLedgers {
         @Override
         public Bytes query(Bytes query) {
             return Bytes.utf8(ledger.query(query.toUtf8()));
+        }
+
+        @Override
+        public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+            return ledger.captureQuery(query.toUtf8()).map(report -> report.map(Bytes::utf8));
         }
 
         @Override
@@ -77,6 +84,11 @@ final class BytesLedgers {
         @Override
         public Bytes query(Bytes query) {
             return Bytes.utf8(ledger.query(query.toUtf8()));
+        }
+
+        @Override
+        public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+            return ledger.captureQuery(query.toUtf8()).map(report -> report.map(Bytes::utf8));
         }
 
         @Override

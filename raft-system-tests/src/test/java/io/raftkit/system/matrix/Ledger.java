@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.BufferedInputStream;
@@ -10,6 +11,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -22,6 +24,9 @@ final class Ledger {
 
     /** The query for all entries. */
     static final String EVERYTHING = "everything";
+
+    /** Like {@link #PREDICTED}, in two steps. */
+    static final String REPORT = "report";
 
     /** Begins the keys of open sessions. */
     static final String SESSION = "session ";
@@ -64,11 +69,23 @@ final class Ledger {
     }
 
     String query(String query) {
+        if (query.equals(REPORT)) {
+            throw new IllegalArgumentException("a layer has not passed on captureQuery");
+        }
         Map<String, Long> sorted = new TreeMap<>(entries);
         if (query.equals(PREDICTED)) {
             sorted.remove(NOTIFIED);
         }
         return sorted.toString();
+    }
+
+    /** For entries that have no immutable view. */
+    Optional<QueryCapture<String>> captureQuery(String query) {
+        return query.equals(REPORT) ? Optional.of(new Ledger(new TreeMap<>(entries))::report) : Optional.empty();
+    }
+
+    String report() {
+        return query(PREDICTED);
     }
 
     /** For entries on the heap. Closes the stream, as most applications do. */

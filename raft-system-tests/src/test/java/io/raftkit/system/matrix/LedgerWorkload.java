@@ -48,6 +48,7 @@ final class LedgerWorkload implements Workload {
             }
         }
         cluster.await("the end of the session", () -> !state(access).contains(Ledger.SESSION));
+        checkReport(access);
         try {
             assertThat(events(access, before, events.size())).as("events").isEqualTo(events);
         } catch (EventsDroppedException e) {
@@ -84,6 +85,7 @@ final class LedgerWorkload implements Workload {
         for (RaftNode node : cluster.nodes()) {
             RaftAccess replica = machine.apply(node);
             assertThat(state(replica)).as("the state at %s", node.id()).isEqualTo(model.state());
+            checkReport(replica);
             replicas.add(replica);
         }
         cluster.await("answers of all replicas at one index", () -> areEqualAtOneIndex(replicas));
@@ -103,6 +105,12 @@ final class LedgerWorkload implements Workload {
                 .as("the different replicas")
                 .hasSizeLessThan(2);
         return true;
+    }
+
+    private void checkReport(RaftAccess access) {
+        assertThat(commands.result(read(access, Ledger.REPORT).result()))
+                .as("the answer in two steps")
+                .isEqualTo(model.state());
     }
 
     private String state(RaftAccess access) {

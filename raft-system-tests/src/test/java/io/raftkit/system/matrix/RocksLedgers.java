@@ -2,6 +2,7 @@ package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.storage.rocksdb.ColumnFamily;
 import io.raftkit.storage.rocksdb.RocksDbState;
@@ -10,6 +11,7 @@ import io.raftkit.storage.rocksdb.RocksDbTypedStateMachine;
 import java.util.AbstractMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,12 @@ final class RocksLedgers {
 
     private static Ledger ledgerIn(RocksDbState state) {
         return new Ledger(new Entries(state.family("entries")));
+    }
+
+    private static Optional<QueryCapture<String>> reportOf(RocksDbState state, String query) {
+        return query.equals(Ledger.REPORT)
+                ? Optional.of(state.captureQuery(frozen -> new Ledger(new Entries(frozen.family("entries"))).report()))
+                : Optional.empty();
     }
 
     private static final class Entries extends AbstractMap<String, Long> {
@@ -81,6 +89,11 @@ final class RocksLedgers {
         }
 
         @Override
+        public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+            return reportOf(state(), query.toUtf8()).map(report -> report.map(Bytes::utf8));
+        }
+
+        @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
         }
@@ -119,6 +132,11 @@ final class RocksLedgers {
         @Override
         public String query(String query) {
             return ledger.query(query);
+        }
+
+        @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return reportOf(state(), query);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.storage.mapdb.MapDbState;
@@ -14,6 +15,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
+import java.util.Optional;
 import org.mapdb.Serializer;
 
 /** The {@link Ledger} as state machines whose commands are records. */
@@ -34,6 +36,11 @@ final class TypedLedgers {
         @Override
         public String query(String query) {
             return ledger.query(query);
+        }
+
+        @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return ledger.captureQuery(query);
         }
 
         @Override
@@ -74,6 +81,11 @@ final class TypedLedgers {
         @Override
         public String query(String query) {
             return ledger.query(query);
+        }
+
+        @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return ledger.captureQuery(query);
         }
 
         @Override

@@ -1,0 +1,180 @@
+package io.raftkit.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.Consistency;
+import io.raftkit.RaftAccess;
+import io.raftkit.RaftNode;
+import io.raftkit.StateMachines;
+import io.raftkit.error.NodeStoppedException;
+import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.VirtualCluster;
+import io.raftkit.model.Applied;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.QueryCapture;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.Protocol;
+import io.raftkit.typed.TypedStateMachine;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class TwoStepQueriesTest {
+    private static final Protocol<String, String, String> TEXT = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
+    private static final Bytes REPORT = Bytes.utf8("report");
+
+    private final BusyLeader busy = new BusyLeader();
+    private final VirtualCluster cluster = busy.cluster;
+    private int open;
+    private int computed;
+
+    /** Keeps the last command. Answers the empty query in one step. */
+    private final class Reporting implements TypedStateMachine<String, String, String> {
+        private String last = "old";
+
+        @Override
+        public String apply(StateMachine.ApplyContext context, String command) {
+            last = command;
+            return last;
+        }
+
+        @Override
+        public String query(String query) {
+            return last;
+        }
+
+        @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            if (query.isEmpty()) {
+                return Optional.empty();
+            }
+            String view = last;
+            open++;
+            return Optional.of(new QueryCapture<>() {
+                @Override
+                public String answer() {
+                    computed++;
+                    if (query.equals("fail")) {
+                        throw new ArithmeticException();
+                    }
+                    return view + " " + query;
+                }
+
+                @Override
+                public void close() {
+                    open--;
+                }
+            });
+        }
+
+        @Override
+        public StateMachine.Capture capture() {
+            return target -> {};
+        }
+
+        @Override
+        public void restore(InputStream source) {}
+    }
+
+    private static final class OldWrapper extends Echo {
+        private final StateMachine inner;
+
+        OldWrapper(StateMachine inner) {
+            this.inner = inner;
+        }
+
+        @Override
+        public Bytes query(Bytes query) {
+            return inner.query(query);
+        }
+    }
+
+    private RaftAccess start() {
+        busy.areQueryLoopsHeld = true;
+        return busy.start(id -> StateMachines.of("first", new Echo()).and("second", TEXT.stateMachine(new Reporting())))
+                .machine("second");
+    }
+
+    private List<CompletableFuture<Bytes>> reports(RaftAccess access, int count) {
+        List<CompletableFuture<Bytes>> reports =
+                Stream.generate(() -> access.query(REPORT)).limit(count).toList();
+        cluster.pass(VirtualCluster.HEARTBEAT);
+        return reports;
+    }
+
+    @AfterEach
+    void everyCaptureIsClosedOnce() {
+        cluster.close();
+        busy.releaseQueryLoops();
+        assertThat(open).isZero();
+    }
+
+    @Test
+    void answerAndIndexAreThoseOfTheFirstStepWhileCommandsGoOn() {
+        RaftAccess access = start();
+        long index = cluster.leader().status().lastApplied();
+        CompletableFuture<Applied> report = access.read(REPORT, Consistency.LINEARIZABLE);
+        cluster.await(() -> open == 1);
+        cluster.get(TEXT.client(access).propose("new"));
+        assertThat(cluster.get(TEXT.client(access).query(""))).isEqualTo("new");
+        busy.releaseQueryLoops();
+
+        assertThat(TEXT.result(cluster.get(report).result())).isEqualTo("old report");
+        assertThat(report.join().index()).isEqualTo(index);
+        assertThatThrownBy(() -> cluster.get(access.query(Bytes.utf8("fail"))))
+                .hasCauseInstanceOf(ArithmeticException.class);
+        assertThat(cluster.leader().risks()).isEmpty();
+    }
+
+    @Test
+    void cancelledQueriesAreNotComputed() {
+        List<CompletableFuture<Bytes>> reports = reports(start(), 10);
+        reports.subList(0, 9).forEach(each -> each.cancel(false));
+        busy.releaseQueryLoops();
+
+        assertThat(reports.get(9)).isCompleted();
+        assertThat(computed).isOne();
+    }
+
+    @Test
+    void aFullPoolRefusesAndAStuckOneIsARisk() {
+        RaftAccess access = start();
+        List<CompletableFuture<Bytes>> reports = reports(access, 10);
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(reports(access, 1)).allMatch(BusyLeader::isRefused);
+        cluster.pass(Duration.ofSeconds(2));
+        assertThat(reports.subList(4, 10)).allMatch(BusyLeader::isRefused);
+        cluster.pass(Duration.ofSeconds(8));
+
+        assertThat(BusyLeader.failureOf(reports.get(0))).isInstanceOf(ReadTimeoutException.class);
+        assertThat(cluster.leader().risks().toString()).contains("4 of its 4 threads");
+        busy.releaseQueryLoops();
+        assertThat(cluster.leader().risks()).isEmpty();
+    }
+
+    @Test
+    void closingFailsTheQueriesThatWait() {
+        List<CompletableFuture<Bytes>> reports = reports(start(), 10);
+        cluster.stop("n1");
+
+        assertThat(reports).allMatch(each -> BusyLeader.failureOf(each) instanceof NodeStoppedException);
+    }
+
+    @Test
+    void anOldWrapperGetsTheAnswerAndIsReportedIfItHidesCaptures() {
+        RaftNode node = busy.start(id -> new OldWrapper(
+                StateMachines.of("only", id.equals("n1") ? TEXT.stateMachine(new Reporting()) : new Echo())));
+
+        assertThat(TEXT.result(cluster.get(node.query(REPORT)))).isEqualTo("old report");
+        assertThat(node.risks().toString()).contains("OldWrapper must pass on captureQuery");
+        assertThat(cluster.node("n2").risks()).isEmpty();
+    }
+}
