@@ -61,7 +61,11 @@ public final class SessionOpening<S> {
         Runnable stop = () -> opened.completeExceptionally(ClientSession.stopped());
         link.onClose(stop);
         var unused = opened.whenComplete((session, failure) -> link.forget(stop));
-        attemptAfter(0);
+        if (link instanceof Openings.Owner limited) {
+            limited.openings().add(opened, () -> attemptAfter(0));
+        } else {
+            attemptAfter(0);
+        }
         return opened;
     }
 

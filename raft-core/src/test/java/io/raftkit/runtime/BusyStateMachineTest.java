@@ -2,6 +2,7 @@ package io.raftkit.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
 import io.raftkit.error.OverloadedException;
@@ -155,5 +156,20 @@ class BusyStateMachineTest {
                 .hasSizeBetween(390, 500)
                 .noneMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(cluster.get(send.apply(taking(50)))).isEqualTo(taking(50));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 600", "6000, 512"})
+    void aBurstOfOpeningsPassesUnlessItWaitsForLong(int millis, int opened) {
+        var unused = leader.query(taking(millis), Consistency.LOCAL);
+        List<CompletableFuture<Session>> openings =
+                Stream.generate(() -> Session.open(leader)).limit(600).toList();
+        cluster.await(() -> openings.stream().allMatch(CompletableFuture::isDone));
+
+        assertThat(openings)
+                .filteredOn(each -> !BusyLeader.isRefused(each))
+                .hasSize(opened)
+                .noneMatch(CompletableFuture::isCompletedExceptionally);
+        cluster.get(Session.open(leader)).close();
     }
 }

@@ -10,6 +10,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Published;
+import io.raftkit.session.Openings;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -18,8 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** How a session reaches the cluster through a client. Each request is sent once: the session sends it again. */
-final class ClientLink implements SessionLink {
+final class ClientLink implements SessionLink, Openings.Owner {
 
+    private final Openings openings = new Openings(this);
     private final Calls calls;
     private final Servers servers;
     private final ClientSettings options;
@@ -169,5 +171,10 @@ final class ClientLink implements SessionLink {
     @Override
     public void forget(Runnable action) {
         servers.forget(action);
+    }
+
+    @Override
+    public Openings openings() {
+        return openings;
     }
 }

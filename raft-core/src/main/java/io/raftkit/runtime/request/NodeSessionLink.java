@@ -10,6 +10,7 @@ import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.session.Openings;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SessionLink;
@@ -19,7 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** How a session reaches the cluster through a node in its own process. Its timers run on the node's bulk loop. */
-public final class NodeSessionLink implements SessionLink {
+public final class NodeSessionLink implements SessionLink, Openings.Owner {
+    private final Openings openings = new Openings(this);
     private final NodeSettings settings;
     private final CommandLimit commandLimit;
     private final Lifecycle lifecycle;
@@ -122,5 +124,10 @@ public final class NodeSessionLink implements SessionLink {
     @Override
     public Duration requestTimeout() {
         return settings.config().requestTimeout();
+    }
+
+    @Override
+    public Openings openings() {
+        return openings;
     }
 }

@@ -70,6 +70,7 @@ public final class Boundaries {
                     Set.of(
                             "machines.Events",
                             "runtime.request.IndexedAnswer",
+                            "session.Openings",
                             "session.SessionRequest",
                             "transport.netty.wire.*",
                             "transport.netty.tls.PlainText")),
