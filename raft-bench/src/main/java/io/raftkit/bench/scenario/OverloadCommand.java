@@ -120,7 +120,8 @@ public final class OverloadCommand implements Callable<Integer> {
         };
         Leadership target = cluster.leadership(
                 Bytes.EMPTY, leader -> Client.of(number -> request.get().thenApply(done -> Bytes.EMPTY)));
-        double capacity = Turns.of(1, 1, List.of(Turns.closedLoop(target, CONCURRENT, trial.choose(3000, 300))))
+        double capacity = Turns.of(
+                        trial.choose(3, 1), 1, List.of(Turns.closedLoop(target, CONCURRENT, trial.choose(3000, 300))))
                 .median(0);
         long term = cluster.leader().status().term();
 
