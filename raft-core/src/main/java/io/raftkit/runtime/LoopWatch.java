@@ -43,9 +43,11 @@ final class LoopWatch {
 
     /** The loop itself if it has a watch of its own; otherwise a watch that reports on the {@code other} loop. */
     static Starter of(EventLoop watched, EventLoop other) {
-        return watched instanceof WatchedLoop ofHost
-                ? ofHost::watch
-                : (limit, progress, onHeldUp) -> new LoopWatch(watched, other, limit, progress, onHeldUp).start();
+        if (watched instanceof WatchedLoop ofHost) {
+            return ofHost::watch;
+        }
+        return (Duration limit, LongSupplier progress, Consumer<@Nullable Throwable> onHeldUp) ->
+                new LoopWatch(watched, other, limit, progress, onHeldUp).start();
     }
 
     /** See {@link WatchedLoop#watch(Duration, LongSupplier, Consumer)}. */

@@ -172,4 +172,13 @@ class BusyStateMachineTest {
                 .noneMatch(CompletableFuture::isCompletedExceptionally);
         cluster.get(Session.open(leader)).close();
     }
+
+    @Test
+    void slowQueriesBehindQuickOnesAreTimedOneByOne() {
+        var unused = burst(2, 0);
+        List<CompletableFuture<Bytes>> slow = burst(2, 7000);
+
+        assertThat(elections()).isZero();
+        assertThat(slow.get(0)).isCompleted();
+    }
 }

@@ -170,11 +170,10 @@ final class QueryPool {
                 .count();
         return late == 0
                 ? List.of()
-                : List.of(
-                        new Risk(
-                                Risk.Kind.OTHER,
-                                settings + ": " + late + " of its " + MAX_RUNNING
-                                        + " threads for queries still compute after"
-                                        + " requestTimeout. Find the query in a thread dump; restart the node if it never ends"));
+                : List.of(new Risk(
+                        Risk.Kind.OTHER,
+                        settings + ": " + late + " of its " + MAX_RUNNING
+                                + " threads for queries still compute after"
+                                + " requestTimeout. See a thread dump; restart the node if they never end"));
     }
 }

@@ -30,6 +30,11 @@ public final class ReadQueue implements RiskSource {
     private static final long TURN_NANOS = 20_000_000;
     private static final long NO_QUERY = Long.MIN_VALUE;
 
+    /** The clock costs as much as a quick query. So if a run of reads took less than this, the next is timed as one. */
+    private static final long QUICK_NANOS = 20_000;
+
+    private static final int QUICK_RUN = 16;
+
     private final NodeSettings settings;
     private final EventLoop apply;
     private final StateMachine machine;
@@ -42,6 +47,9 @@ public final class ReadQueue implements RiskSource {
     // Written without a fence, and read on any thread.
     private final AtomicLong queryBegunAt = new AtomicLong(NO_QUERY);
     private final AtomicLong begunReads = new AtomicLong();
+
+    /** Set by the watch of this loop, so that a slow query ends a run of quick ones. */
+    private volatile boolean isClockDue;
 
     /** The next read of the first batch. */
     private int position;
@@ -124,6 +132,7 @@ public final class ReadQueue implements RiskSource {
 
     private void serve(ReadBatch batch) {
         long begun = apply.nanoTime() - nanosInTurn;
+        int untimed = 1;
         while (position < batch.reads.size() && nanosInTurn < TURN_NANOS) {
             Read read = batch.reads.get(position++);
             if (isStanding && read.hasCallerLeft()) {
@@ -132,7 +141,12 @@ public final class ReadQueue implements RiskSource {
                 readsInTurn++;
                 begunReads.lazySet(begunReads.get() + 1);
                 answer(read, batch, begun + nanosInTurn);
+            }
+            if (--untimed == 0 || isClockDue || position == batch.reads.size()) {
+                long before = nanosInTurn;
+                isClockDue = false;
                 nanosInTurn = apply.nanoTime() - begun;
+                untimed = read.isBegun() && nanosInTurn - before < QUICK_NANOS ? QUICK_RUN : 1;
             }
         }
     }
@@ -185,6 +199,7 @@ public final class ReadQueue implements RiskSource {
 
     /** For how long the apply loop has been in its present query; empty if it is in none. From any thread. */
     public Optional<Duration> timeInQuery() {
+        isClockDue = true;
         long begun = queryBegunAt.get();
         return begun == NO_QUERY ? Optional.empty() : Optional.of(Duration.ofNanos(apply.nanoTime() - begun));
     }
