@@ -11,8 +11,10 @@ import io.raftkit.machines.Part;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -21,16 +23,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Several state machines in one log, under names. Each has its own commands, queries, events and part of the snapshots,
- * and is notified of ended sessions.
+ * Several state machines in one log, under names. Each has its own commands, queries, events, timers and part of the
+ * snapshots, and is notified of ended sessions.
  *
  * <pre>{@code
  * builder.stateMachine(StateMachines.of("orders", new Orders()).and("stock", new Stock()));
@@ -238,6 +242,24 @@ public final class StateMachines implements StateMachine {
     }
 
     @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        if (query.equals(Names.PROBE)) {
+            return Optional.empty();
+        }
+        Address address = Address.in(query);
+        return address == null
+                ? part(first).machine().captureQuery(query)
+                : part(address).machine().captureQuery(address.contentOf(query));
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return parts.values().stream()
+                .flatMap(part -> part.addressed(part.machine()).nextTimer().stream())
+                .min(Comparator.comparingLong(TimedCommand::dueAt));
+    }
+
+    @Override
     public void sessionEnded(ApplyContext context, long session) {
         resetPartsNotInForce(context);
         parts.values().forEach(part -> notifyOfEnd(part, context, session));
@@ -254,7 +276,7 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public List<?> wrappedStateMachines() {
-        return new Parts(parts.values(), () -> isShared |= parts.size() > 1, absent);
+        return new Parts(this, parts.values(), () -> isShared |= parts.size() > 1, absent);
     }
 
     @Override

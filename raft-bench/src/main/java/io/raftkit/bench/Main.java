@@ -16,6 +16,7 @@ import io.raftkit.bench.scenario.ChecksumsCommand;
 import io.raftkit.bench.scenario.CompressionCommand;
 import io.raftkit.bench.scenario.DeclaredStateCommand;
 import io.raftkit.bench.scenario.JoinCommand;
+import io.raftkit.bench.scenario.OverloadCommand;
 import io.raftkit.bench.scenario.SessionsCommand;
 import io.raftkit.bench.scenario.SnapshotUnderLoadCommand;
 import io.raftkit.bench.scenario.StartOnDiskCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.ScopeType;
             DeclaredStateCommand.class,
             JoinCommand.class,
             VisibilityCommand.class,
+            OverloadCommand.class,
             SessionsCommand.class,
             SnapshotUnderLoadCommand.class,
             StartOnDiskCommand.class,

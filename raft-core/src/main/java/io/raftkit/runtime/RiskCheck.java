@@ -8,6 +8,7 @@ import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;
@@ -25,6 +26,7 @@ final class RiskCheck {
     private final EarlyParts early;
     private final MemberRisks members;
     private final Gauges gauges;
+    private final PendingReads reads;
 
     private final OtherClusters otherClusters;
     private final Rollout rollout;
@@ -35,6 +37,7 @@ final class RiskCheck {
             EarlyParts early,
             MemberRisks members,
             Gauges gauges,
+            PendingReads reads,
             DamageWatch damage,
             NodePorts ports,
             ReplicaComparison comparison,
@@ -46,6 +49,7 @@ final class RiskCheck {
         this.early = early;
         this.members = members;
         this.gauges = gauges;
+        this.reads = reads;
         this.damage = damage;
         this.ports = ports;
         this.comparison = comparison;
@@ -58,6 +62,7 @@ final class RiskCheck {
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())
                 .forEach(port -> risks.addAll(RiskSource.of(port)));
         risks.addAll(damage.risks());
+        risks.addAll(reads.queue().risks());
         rollout.risk(status.configuration()).ifPresent(risks::add);
         for (ReplicaDifference difference : comparison.differences()) {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));

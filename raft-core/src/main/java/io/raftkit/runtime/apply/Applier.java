@@ -30,6 +30,7 @@ import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.timer.LeaderTimers;
 import io.raftkit.spi.NodeObserver.Stage;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -44,13 +45,6 @@ import org.jspecify.annotations.Nullable;
 /** Applies committed entries to the state machine, in order and once each, on the apply loop. */
 @NodeScope
 public final class Applier {
-    /**
-     * A batch ends early after this time. Otherwise a slow state machine would delay queries, collect changes without a
-     * commit, and count as blocked.
-     */
-    private static final long BATCH_NANOS = 20_000_000;
-
-    private static final int ENTRIES_BETWEEN_CHECKS = 64;
 
     private final NodeLoops loops;
     private final NodeSettings settings;
@@ -58,6 +52,7 @@ public final class Applier {
     private final ApplicationState application;
     private final ReplicatedState state;
     private final SessionExpiry sessionExpiry;
+    private final LeaderTimers timers;
     private final EventFeed events;
     private final RunChecksums checksums;
     private final ReplicaComparison comparison;
@@ -71,6 +66,7 @@ public final class Applier {
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventReporter reporter;
+    private final BatchTime time = new BatchTime();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** When the next batch was scheduled, if the node is observed. Written while {@link #isScheduled} is being set. */
@@ -105,6 +101,7 @@ public final class Applier {
             ApplicationState application,
             ReplicatedState state,
             SessionExpiry sessionExpiry,
+            LeaderTimers timers,
             EventFeed events,
             RunChecksums checksums,
             ReplicaComparison comparison,
@@ -124,6 +121,7 @@ public final class Applier {
         this.application = application;
         this.state = state;
         this.sessionExpiry = sessionExpiry;
+        this.timers = timers;
         this.events = events;
         this.checksums = checksums;
         this.comparison = comparison;
@@ -199,6 +197,8 @@ public final class Applier {
             return;
         }
         long applyNanos = loops.apply().nanoTime() - begun;
+        time.applied(entries.size(), applyNanos);
+        proposals.backlog().served(entries.size(), commitIndex - lastApplied, begun, begun + applyNanos);
         restOfBatch = entries.size() == batch.size() ? List.of() : batch.subList(entries.size(), batch.size());
         if (since != 0) {
             long nanos = loops.apply().nanoTime() - since;
@@ -209,6 +209,7 @@ public final class Applier {
         }
         reads.applied(lastApplied);
         events.deliver();
+        timers.applied(lastTerm);
         sessionExpiry.applied(proposals::propose);
         long bytes = LogEntry.sizeBytes(entries);
         committer.applied(lastApplied, bytes); // first: a snapshot may commit the state
@@ -223,7 +224,7 @@ public final class Applier {
     private int applyWithinTime(List<LogEntry> batch, long begun) {
         int count = 0;
         do {
-            int end = Math.min(batch.size(), count + ENTRIES_BETWEEN_CHECKS);
+            int end = Math.min(batch.size(), count + time.entriesBetweenChecks());
             end = count + guard.admit(batch.subList(count, end), state.levels());
             if (end == count) {
                 break;
@@ -233,7 +234,7 @@ public final class Applier {
         } while (count < batch.size()
                 && !isHalfRestored
                 && lifecycle.isRunning()
-                && loops.apply().nanoTime() - begun < BATCH_NANOS);
+                && loops.apply().nanoTime() - begun < BatchTime.MAX_NANOS);
         return count;
     }
 
@@ -426,6 +427,7 @@ public final class Applier {
     private void suspend() {
         isHalfRestored = true;
         reads.suspend();
+        timers.suspend();
         committer.restoring();
         snapshotTaker.restoring();
     }
@@ -487,6 +489,7 @@ public final class Applier {
         proposals.skippedTo(lastApplied);
         reads.applied(lastApplied);
         events.restored(lastApplied);
+        timers.applied(lastTerm);
         comparison.restored(lastApplied);
         sessionExpiry.applied(proposals::propose);
         committer.restored(snapshot);

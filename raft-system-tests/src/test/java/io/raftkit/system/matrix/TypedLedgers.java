@@ -2,6 +2,7 @@ package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.storage.mapdb.MapDbState;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.mapdb.Serializer;
 
 /** The {@link Ledger} as state machines whose commands are records. */
@@ -39,6 +41,11 @@ final class TypedLedgers {
         }
 
         @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return ledger.captureQuery(query);
+        }
+
+        @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
         }
@@ -57,6 +64,11 @@ final class TypedLedgers {
     static final class Declared extends DeclaredStateMachine<Ledger.Deposit, String, String, Map<String, Long>> {
         Declared() {
             super(Map.of());
+        }
+
+        @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return new Ledger(state()).captureQuery(query);
         }
 
         @Override
@@ -102,6 +114,11 @@ final class TypedLedgers {
         @Override
         public String query(String query) {
             return ledger.query(query);
+        }
+
+        @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return ledger.captureQuery(query);
         }
 
         @Override

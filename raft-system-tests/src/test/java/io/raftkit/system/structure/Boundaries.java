@@ -69,6 +69,8 @@ public final class Boundaries {
                     "raft-client",
                     Set.of(
                             "machines.Events",
+                            "runtime.request.IndexedAnswer",
+                            "session.Openings",
                             "session.SessionRequest",
                             "transport.netty.wire.*",
                             "transport.netty.tls.PlainText")),
@@ -77,6 +79,7 @@ public final class Boundaries {
                     Set.of(
                             "damage.*",
                             "runtime.identity.*",
+                            "runtime.request.Caller",
                             "runtime.session.ImportedState",
                             "client.access.*",
                             "client.admin.*",
