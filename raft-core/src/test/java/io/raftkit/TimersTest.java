@@ -222,6 +222,9 @@ class TimersTest {
         return Stream.of(
                 stuck("stays due", () -> Optional.of(new TimedCommand<>(Long.MIN_VALUE, Alarms.RING))),
                 stuck("fails with IllegalArgumentException", () -> Optional.of(new TimedCommand<>(0, tooLong))),
+                stuck("throws java.lang.AssertionError", () -> {
+                    throw new AssertionError("a bug");
+                }),
                 stuck("throws java.lang.IllegalStateException", () -> {
                     throw new IllegalStateException("a bug");
                 }));

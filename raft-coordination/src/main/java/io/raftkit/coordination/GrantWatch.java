@@ -56,7 +56,7 @@ final class GrantWatch {
     private boolean isScheduled;
     private boolean isClosed;
 
-    /** The failures of {@link #events} up to the latest answer. */
+    /** The failures of {@link #events} up to the end of the latest read. */
     private long knownFailures;
 
     GrantWatch(RaftAccess access, Session session, Duration sessionTimeout, Connection connection) {
@@ -157,6 +157,7 @@ final class GrantWatch {
     /** A server that is only busy still has events. A session that reaches no leader is not renewed either. */
     private synchronized void failed(Throwable cause, boolean isSessionSure) {
         boolean isBusy = cause instanceof OverloadedException && events.failures() == knownFailures;
+        knownFailures = events.failures();
         if (isBusy || (cause instanceof NotLeaderException && !isSessionSure)) {
             unanswered = 0;
         }

@@ -51,6 +51,7 @@ class HandoverTest {
     private Coordination there;
     private boolean losesEvents;
     private boolean refusesReads;
+    private int failingEvents;
 
     /** The follower's node, with the faults that a test sets. */
     private final class Access implements RaftAccess {
@@ -63,6 +64,9 @@ class HandoverTest {
 
         @Override
         public CompletableFuture<List<Published>> events(long index) {
+            if (failingEvents-- > 0) {
+                return CompletableFuture.failedFuture(new UnreachableException("the connection was lost"));
+            }
             return losesEvents ? new CompletableFuture<>() : follower.node().events(index);
         }
 
@@ -148,9 +152,11 @@ class HandoverTest {
         assertThat(held.isSurelyMine()).isTrue();
     }
 
-    @Test
-    void refusedReadsCostALockOnlyIfEventsFailToo() {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void refusedReadsCostALockOnlyIfEventsKeepFailingToo(int failures) {
         start();
+        failingEvents = failures;
         refusesReads = true;
         Held held = machines.get(ask(here.lock("a")));
         machines.pass(TIMEOUT.multipliedBy(3));

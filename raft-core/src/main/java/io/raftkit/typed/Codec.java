@@ -79,8 +79,8 @@ public interface Codec<T> {
     }
 
     /**
-     * Whether several threads may read commands at once. If not, which is the default, a node checks no command
-     * while it decodes a command or a query, or encodes a result.
+     * Whether several threads may use this codec at once. If not, which is the default, a node checks no command
+     * while it decodes a command or a query, or encodes a result, and encodes one result at a time.
      */
     default boolean isThreadSafe() {
         return false;

@@ -58,7 +58,12 @@ final class CommandReader<C> implements RiskSource {
 
     /** Runs code that may use the codec, and keeps checks out meanwhile unless the codec is thread-safe. */
     <T> T exclusively(Supplier<T> use) {
-        if (isThreadSafe) {
+        return exclusively(codec, use);
+    }
+
+    /** The same for code that uses another codec, which the second steps of queries may use on other threads. */
+    <T> T exclusively(Codec<?> used, Supplier<T> use) {
+        if (isThreadSafe && used.isThreadSafe()) {
             return use.get();
         }
         synchronized (this) {

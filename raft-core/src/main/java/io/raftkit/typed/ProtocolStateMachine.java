@@ -106,7 +106,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     /** The codecs may share a serializer that is not thread-safe, so no check runs meanwhile. */
     private <T> Bytes done(Codec<T> codec, T result) {
-        return Answers.done(commands.exclusively(() -> codec.encode(result)));
+        return Answers.done(commands.exclusively(codec, () -> codec.encode(result)));
     }
 
     @Override

@@ -43,10 +43,11 @@ final class TypedQueries<Q, A> {
     }
 
     private Q decode(Bytes query) {
-        return commands.exclusively(() -> by.codecs().query(query));
+        return commands.exclusively(by.codecs().queries(), () -> by.codecs().query(query));
     }
 
     private Bytes encode(A answer) {
-        return Answers.done(commands.exclusively(() -> by.codecs().answers().encode(answer)));
+        return Answers.done(commands.exclusively(
+                by.codecs().answers(), () -> by.codecs().answers().encode(answer)));
     }
 }

@@ -76,6 +76,12 @@ final class BusyLeader {
         return cluster.node("n1");
     }
 
+    RaftNode startAlone(StateMachine machine) {
+        cluster.start("n1", node -> node.members("n1=a").loops(new Loop("n1")).stateMachine(machine));
+        cluster.await(() -> cluster.node("n1").status().isLeader());
+        return cluster.node("n1");
+    }
+
     void releaseQueryLoops() {
         areQueryLoopsHeld = false;
         List.copyOf(loops).forEach(Loop::drain);

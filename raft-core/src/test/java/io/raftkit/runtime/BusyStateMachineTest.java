@@ -10,30 +10,45 @@ import io.raftkit.error.ReadTimeoutException;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.runtime.request.Caller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each command or query names the milliseconds that it takes at the leader. */
 class BusyStateMachineTest {
+    private static final Bytes TIMER = taking(7);
+
     private final BusyLeader busy = new BusyLeader();
     private final VirtualCluster cluster = busy.cluster;
     private final RaftNode leader = busy.start(id -> id.equals("n1") ? new Slow() : new Echo());
     private final long term = leader.status().term();
     private int queries;
+    private boolean hasTimer;
 
     private final class Slow extends Echo {
         @Override
         public Bytes apply(ApplyContext context, Bytes command) {
+            hasTimer &= !command.equals(TIMER);
             return work(command);
+        }
+
+        @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return hasTimer ? Optional.of(new TimedCommand<>(0, TIMER)) : Optional.empty();
         }
 
         @Override
@@ -63,6 +78,25 @@ class BusyStateMachineTest {
 
     private void after(long millis, Runnable task) {
         cluster.loop.schedule(Duration.ofMillis(millis).toNanos(), task);
+    }
+
+    /** Calls {@code request} with the time, every {@code step} milliseconds. The list grows as time passes. */
+    private <T> List<T> every(int step, int until, IntFunction<T> request) {
+        List<T> results = new ArrayList<>();
+        IntStream.range(0, until / step)
+                .map(i -> i * step)
+                .forEach(at -> after(at, () -> results.add(request.apply(at))));
+        return results;
+    }
+
+    private Function<Bytes, CompletableFuture<Bytes>> sender(String kind, String id) {
+        RaftNode node = cluster.node(id);
+        Session session = cluster.get(Session.open(node));
+        return switch (kind) {
+            case "query" -> node::query;
+            case "propose" -> node::propose;
+            default -> session::propose;
+        };
     }
 
     private long elections() {
@@ -112,7 +146,7 @@ class BusyStateMachineTest {
 
         assertThat(elections()).isZero();
         assertThat(writtenAfter.join()).isLessThan(4);
-        assertThat(refusedAfter.join()).isLessThan(10);
+        assertThat(refusedAfter.join()).isBetween(20, 22);
         assertThat(queries).isBetween(70, 100);
         assertThat(burst).filteredOn(BusyLeader::isRefused).hasSize(500 - queries);
     }
@@ -135,17 +169,8 @@ class BusyStateMachineTest {
     @ParameterizedTest
     @CsvSource({"query, n1", "propose, n1", "propose, n2", "session, n1", "session, n2"})
     void tenTimesTheCapacityIsRefusedAndOverSoonAfterwards(String kind, String id) {
-        RaftNode node = cluster.node(id);
-        Session session = cluster.get(Session.open(node));
-        Function<Bytes, CompletableFuture<Bytes>> send = switch (kind) {
-            case "query" -> node::query;
-            case "propose" -> node::propose;
-            default -> session::propose;
-        };
-        List<CompletableFuture<Bytes>> sent = new ArrayList<>();
-        for (int millis = 0; millis < 20_000; millis += 5) {
-            after(millis, () -> sent.add(send.apply(taking(50))));
-        }
+        var send = sender(kind, id);
+        var sent = every(5, 20_000, at -> send.apply(taking(50)));
         CompletableFuture<Boolean> isOver = new CompletableFuture<>();
         after(25_000, () -> isOver.complete(sent.stream().allMatch(CompletableFuture::isDone)));
 
@@ -180,5 +205,107 @@ class BusyStateMachineTest {
 
         assertThat(elections()).isZero();
         assertThat(slow.get(0)).isCompleted();
+    }
+
+    @Test
+    void aFewSlowQueriesCauseNoRefusalOfTheQuickOnesBehindThem() {
+        var unused = burst(6, 300);
+        var quick = burst(200, 0);
+
+        assertThat(elections()).isZero();
+        assertThat(quick).allSatisfy(each -> assertThat(each).isCompleted());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"propose, n1", "propose, n2", "session, n1"})
+    void aSlowStartCausesNoRefusalAndKeepsTheOrder(String kind, String id) {
+        var send = sender(kind, id);
+        List<Integer> applied = new ArrayList<>();
+        var unused = every(5, 2000, at -> send.apply(taking(at < 70 ? 100 : 0)).thenRun(() -> applied.add(at)));
+
+        assertThat(elections()).isZero();
+        assertThat(applied).hasSize(400).isSorted();
+    }
+
+    @Test
+    void aReplayIsNoOverload() {
+        BusyLeader lone = new BusyLeader();
+        try (VirtualCluster alone = lone.cluster) {
+            RaftNode first = lone.startAlone(new Echo());
+            IntStream.range(0, 600)
+                    .mapToObj(i -> first.propose(taking(i < 200 ? 30 : 0)))
+                    .toList()
+                    .forEach(alone::get);
+            alone.stop("n1");
+            CompletableFuture<CompletableFuture<Bytes>> early = new CompletableFuture<>();
+            var unused = lone.startAlone(new Echo() {
+                @Override
+                public Bytes apply(ApplyContext context, Bytes command) {
+                    if (context.index() == 120) {
+                        early.complete(alone.node("n1").propose(taking(0)));
+                    }
+                    alone.pass(Duration.ofMillis(Long.parseLong(command.toUtf8())));
+                    return command;
+                }
+            });
+
+            assertThat(alone.get(alone.get(early))).isEqualTo(taking(0));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {7, 25})
+    void anOverloadOfCommandsLeavesSessionsSure(int step) {
+        var sessions = every(500, 3500, at -> Session.open(cluster.node("n2"), Duration.ofSeconds(10)));
+        cluster.pass(Duration.ofSeconds(4));
+        var unused = every(step, 20_000, at -> leader.propose(taking(50)));
+        var areSure = every(
+                100,
+                25_000,
+                at -> sessions.stream()
+                        .noneMatch(each -> each.join().remaining().isZero()));
+
+        assertThat(elections()).isZero();
+        assertThat(areSure).containsOnly(true);
+    }
+
+    @Test
+    void quickCommandsAmongSlowOnesDoNotLiftTheLimit() {
+        Random random = new Random(1);
+        var waits = every(3, 25_000, at -> {
+            long begun = cluster.loop.nanoTime();
+            return leader.propose(taking(random.nextBoolean() ? 50 : 0))
+                    .handle((result, failure) -> at < 12_000 ? 0 : cluster.loop.nanoTime() - begun);
+        });
+
+        assertThat(elections()).isZero();
+        assertThat(Duration.ofNanos(waits.stream().mapToLong(cluster::get).max().orElseThrow()))
+                .isLessThan(Duration.ofSeconds(3));
+    }
+
+    @Test
+    void timersPassAnOverload() {
+        var unused = every(5, 20_000, at -> leader.propose(taking(50)));
+        List<Long> lastIndexes = new ArrayList<>();
+        after(2_500, () -> {
+            hasTimer = true;
+            lastIndexes.add(leader.status().lastIndex());
+        });
+        after(3_000, () -> lastIndexes.add(leader.status().lastIndex())); // all other commands are refused meanwhile
+
+        assertThat(elections()).isZero();
+        assertThat(lastIndexes.get(1) - lastIndexes.get(0)).isOne();
+        assertThat(hasTimer).isFalse();
+    }
+
+    /** A client neither repeats a query that was refused for an overload, nor leaves the server for it. */
+    @Test
+    void aStateMachineThatHangsInAnOverloadDoesNotCountAsBusyForGood() {
+        var unused = List.of(burst(30, 100), burst(1, 25_000), burst(200, 100));
+        List<CompletableFuture<Bytes>> late = new ArrayList<>();
+        after(15_000, () -> late.addAll(burst(3, 0)));
+
+        assertThat(elections()).isOne();
+        assertThat(late).hasSize(3).noneMatch(BusyLeader::isRefused);
     }
 }

@@ -10,6 +10,7 @@ import io.raftkit.StateMachines;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.ReadTimeoutException;
 import io.raftkit.fixtures.Echo;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -161,6 +163,15 @@ class TwoStepQueriesTest {
     }
 
     @Test
+    void aQueryThatHasWaitedForAThreadOfItsHostForLongIsNotComputed() {
+        List<CompletableFuture<Bytes>> reports = reports(start(), 2);
+        cluster.pass(Duration.ofSeconds(3));
+        busy.releaseQueryLoops();
+
+        assertThat(reports).allMatch(BusyLeader::isRefused);
+    }
+
+    @Test
     void closingFailsTheQueriesThatWait() {
         List<CompletableFuture<Bytes>> reports = reports(start(), 10);
         cluster.stop("n1");
@@ -176,5 +187,43 @@ class TwoStepQueriesTest {
         assertThat(TEXT.result(cluster.get(node.query(REPORT)))).isEqualTo("old report");
         assertThat(node.risks().toString()).contains("OldWrapper must pass on captureQuery");
         assertThat(cluster.node("n2").risks()).isEmpty();
+    }
+
+    @Test
+    void aCodecOfResultsThatIsNotThreadSafeIsUsedByOneThreadAtATime() throws InterruptedException {
+        List<Thread> inside = new CopyOnWriteArrayList<>();
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        StateMachine machine = new Protocol<>(Codec.TEXT, Codec.TEXT, new Codec<String>() {
+                    @Override
+                    public Bytes encode(String value) {
+                        inside.add(Thread.currentThread());
+                        mayReturn.join();
+                        return Bytes.utf8(value);
+                    }
+
+                    @Override
+                    public String decode(Bytes encoded) {
+                        return encoded.toUtf8();
+                    }
+                })
+                .stateMachine(new Reporting());
+
+        try (QueryCapture<Bytes> capture = machine.captureQuery(REPORT).orElseThrow()) {
+            List<Thread> threads = List.of(new Thread(capture::answer), new Thread(() -> machine.query(Bytes.EMPTY)));
+            for (Thread each : threads) {
+                each.start();
+                Eventually.holds(
+                        "the thread to reach the codec",
+                        Duration.ofSeconds(30),
+                        () -> inside.contains(each) || (!inside.isEmpty() && each.getState() == Thread.State.BLOCKED));
+            }
+            int together = inside.size();
+            mayReturn.complete(null);
+            for (Thread each : threads) {
+                each.join();
+            }
+
+            assertThat(together).isOne();
+        }
     }
 }

@@ -169,7 +169,7 @@ final class Pool {
             LOG.warn(
                     "all {} threads of {} are blocked, among others by {}. Other groups wait until one of these tasks"
                             + " ends. Keep state machines, listeners and callbacks from blocking, or raise maxThreads"
-                            + " in HostLimits",
+                            + " in HostLimits (for queries, also threads)",
                     maxThreads,
                     name,
                     blocked.subList(0, Math.min(NAMED_LANES, blocked.size())));

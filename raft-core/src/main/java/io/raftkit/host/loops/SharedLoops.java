@@ -35,6 +35,9 @@ public final class SharedLoops implements AutoCloseable {
     /** Disk work mostly waits, so it has at least so many threads however few processors there are. */
     private static final int MIN_IO_THREADS = 4;
 
+    /** Each slow query counts as blocked. Hundreds of them at once would take the processors from the raft loop. */
+    private static final int QUERIES_PER_THREAD = 4;
+
     private final NodeId host;
     private final boolean isGiven;
     private final EventLoops own;
@@ -57,7 +60,8 @@ public final class SharedLoops implements AutoCloseable {
         this.apply = new Pool(prefix + "-apply", limits.threads(), limits.maxThreads(), clock);
         this.io = new Pool(prefix + "-io", Math.max(MIN_IO_THREADS, limits.threads()), limits.maxThreads(), clock);
         this.snapshot = new Pool(prefix + "-snapshot", limits.maxSnapshots(), limits.maxThreads(), clock);
-        this.query = new Pool(prefix + "-query", limits.threads(), limits.maxThreads(), clock);
+        int queryThreads = (int) Math.min(limits.maxThreads(), (long) QUERIES_PER_THREAD * limits.threads());
+        this.query = new Pool(prefix + "-query", limits.threads(), queryThreads, clock);
     }
 
     /** The loops of the host itself, with a thread each. */

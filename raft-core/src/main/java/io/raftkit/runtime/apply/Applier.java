@@ -198,7 +198,7 @@ public final class Applier {
         }
         long applyNanos = loops.apply().nanoTime() - begun;
         time.applied(entries.size(), applyNanos);
-        proposals.backlog().served(entries.size(), commitIndex - lastApplied, begun, begun + applyNanos);
+        proposals.served(entries.size(), commitIndex, begun, begun + applyNanos);
         restOfBatch = entries.size() == batch.size() ? List.of() : batch.subList(entries.size(), batch.size());
         if (since != 0) {
             long nanos = loops.apply().nanoTime() - since;

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits a queue of work for the state machine by the time that it takes, which its bytes do not tell.
  *
- * <p>The pace is measured while the queue stands. At first, it may hold 3/4 of {@code requestTimeout}, so a burst that
- * can be served is not refused. After a refusal it may hold a tenth, so that the node is soon back to normal.
+ * <p>The pace is measured while the queue stands. At first, it may hold much of {@code requestTimeout}, so that a
+ * burst is not refused. After a refusal it may hold a tenth, so that the node is soon back to normal.
  *
- * <p>Used on the apply loop, except {@link #admits}.
+ * <p>Used on the apply loop, unless a method says otherwise.
  */
-public final class Backlog {
+final class Backlog {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
-    /** A shorter turn shows that the state machine is not what the queue waits for. */
+    /** A shorter turn begins no sample: the state machine is not what the queue waits for. */
     private static final long MIN_TURN_NANOS = 1_000_000;
 
     private static final int MIN_TURNS = 3;
@@ -25,8 +25,9 @@ public final class Backlog {
 
     private final long burstNanos;
     private final long overloadNanos;
+    private final long firstSampleNanos;
 
-    /** How many more requests may enter until the next turn ends; negative after a refusal. */
+    /** How many more requests may enter until the next turn ends. */
     private final AtomicLong room = new AtomicLong(UNLIMITED);
 
     /** Null unless the queue stands. */
@@ -35,6 +36,7 @@ public final class Backlog {
     /** The time for one request; 0 if it is not known. */
     private long paceNanos;
 
+    private volatile boolean hasRefused;
     private boolean isOverloaded;
     private long refusedAt;
 
@@ -64,9 +66,25 @@ public final class Backlog {
         }
     }
 
-    Backlog(Duration requestTimeout) {
-        this.burstNanos = requestTimeout.toNanos() / 4 * 3;
-        this.overloadNanos = requestTimeout.toNanos() / 10;
+    private Backlog(long timeoutNanos, long burstNanos, long firstSampleNanos) {
+        this.burstNanos = burstNanos;
+        this.overloadNanos = timeoutNanos / 10;
+        this.firstSampleNanos = firstSampleNanos;
+    }
+
+    /** A waiting query can still be refused, so there is time to see whether only the first ones are slow. */
+    static Backlog ofQueries(Duration requestTimeout) {
+        long nanos = requestTimeout.toNanos();
+        return new Backlog(nanos, nanos / 4 * 3, nanos / 5);
+    }
+
+    /**
+     * Commands in the log are all applied, so the pace is needed early. Renewals of sessions wait behind them, and with
+     * the default timeouts, a holder loses its locks if one waits for 5.7 s.
+     */
+    static Backlog ofCommands(Duration requestTimeout) {
+        long nanos = requestTimeout.toNanos();
+        return new Backlog(nanos, nanos / 2, nanos / 20);
     }
 
     /** Takes a place for a request, if there is one. From any thread. */
@@ -74,20 +92,27 @@ public final class Backlog {
         return room.get() == UNLIMITED || room.getAndUpdate(left -> left == UNLIMITED ? left : left - 1) > 0;
     }
 
+    /** Notes that a request was refused. From any thread. */
+    void refused() {
+        hasRefused = true;
+    }
+
     /** Notes a turn from {@code begun} to {@code now}, which has served some requests and left others waiting. */
-    public void served(int count, long waiting, long begun, long now) {
-        if (waiting <= 0 || now - begun < MIN_TURN_NANOS) {
+    void served(int count, long waiting, long begun, long now) {
+        if (waiting <= 0 || (sample == null && now - begun < MIN_TURN_NANOS)) {
             ended();
             return;
         }
         Sample turns = sample == null ? new Sample(begun) : sample;
         turns.add(count, now);
-        boolean isComplete = turns.turns >= MIN_TURNS && turns.nanos >= overloadNanos / 2;
+        boolean isComplete =
+                turns.turns >= MIN_TURNS && turns.nanos >= (paceNanos == 0 ? firstSampleNanos : overloadNanos / 2);
         sample = isComplete ? new Sample(now) : turns;
         if (isComplete) {
             paceNanos = turns.nanos / Math.max(1, turns.count);
         }
-        if (room.get() < 0 || waiting > longestBurst()) {
+        if (hasRefused) {
+            hasRefused = false;
             isOverloaded = true;
             refusedAt = now;
         }
@@ -101,6 +126,7 @@ public final class Backlog {
         if (sample != null) {
             sample = null;
             paceNanos = 0;
+            hasRefused = false;
             room.set(UNLIMITED);
         }
     }

@@ -61,6 +61,13 @@ public final class ClientRequests {
                 command, started -> started.proposals().propose(command, check.ofCommand(command, started)));
     }
 
+    /** Proposes the command of a timer. An overload does not refuse it: only one is in flight. */
+    public CompletableFuture<Bytes> proposeOfTimer(Bytes command) {
+        check.checkLength(command);
+        return submitCommand(
+                command, started -> started.proposals().proposeOfTimer(command, check.ofCommand(command, started)));
+    }
+
     /** See {@code RaftNode.apply}. */
     public CompletableFuture<Applied> apply(Bytes command) {
         check.checkLength(command);

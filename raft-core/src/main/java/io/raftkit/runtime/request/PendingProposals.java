@@ -141,7 +141,7 @@ public final class PendingProposals {
     private final Deque<Batch> accepted = new ArrayDeque<>();
 
     private final PendingRequests<Request> requests;
-    private final Backlog backlog;
+    private final CommandGate gate;
     private final NodeSettings settings;
     private final Inbox inbox;
     private final Peers peers;
@@ -168,21 +168,32 @@ public final class PendingProposals {
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
         this.requests = new PendingRequests<>(settings, loops);
-        this.backlog = new Backlog(settings.config().requestTimeout());
+        this.gate = new CommandGate(
+                settings.config().requestTimeout(), apply, inbox, availability, lifecycle, this::refuse);
     }
 
-    /** Limits the committed entries that wait for the state machine. */
-    public Backlog backlog() {
-        return backlog;
+    private void refuse(Proposal proposal) {
+        decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(BACKLOG), null);
     }
 
-    /** Requests that open, renew or end sessions pass: an overload must not cost a client its locks. */
-    private boolean exceedsBacklog(Bytes command, boolean isOfSession) {
-        return availability.isLeader() && (!isOfSession || SessionRequest.hasCommand(command)) && !backlog.admits();
+    /** Notes that the state machine has applied {@code count} entries from {@code begun} to {@code now}. */
+    public void served(int count, long commitIndex, long begun, long now) {
+        gate.served(count, waitingUpTo(commitIndex), begun, now);
+    }
+
+    /** Counts from the first proposal of this leader: a replay of earlier entries is no overload. */
+    private synchronized long waitingUpTo(long index) {
+        return accepted.isEmpty() ? 0 : index + 1 - accepted.getFirst().index();
     }
 
     /** Proposes a command of a client. */
     CompletableFuture<Bytes> propose(Bytes command, int checkedBy) {
+        Result answer = new Result(isOwnThread);
+        gate.offer(open(command, false, checkedBy, answer));
+        return answer;
+    }
+
+    CompletableFuture<Bytes> proposeOfTimer(Bytes command, int checkedBy) {
         Result answer = new Result(isOwnThread);
         inbox.offer(open(command, false, checkedBy, answer));
         return answer;
@@ -205,7 +216,7 @@ public final class PendingProposals {
     /** Proposes a command of a client, which is also told the index. */
     CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
-        inbox.offer(open(command, isOfSession, checkedBy, answer));
+        gate.offer(open(command, isOfSession, checkedBy, answer));
         return answer;
     }
 
@@ -220,9 +231,6 @@ public final class PendingProposals {
         if (!inbox.hasRoomForEntries()) {
             throw new OverloadedException(
                     settings + " has too many entries that wait for the disk: see memoryBytes in HostLimits");
-        }
-        if (exceedsBacklog(command, isOfSession)) {
-            throw new OverloadedException(BACKLOG, true);
         }
         long now = raft.nanoTime();
         synchronized (requests) {
@@ -266,10 +274,8 @@ public final class PendingProposals {
                 decide(proposal.id(), Outcome.TOO_LONG, 0, Bytes.EMPTY, null);
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
-            } else if (exceedsBacklog(proposal.command(), proposal.isOfSession())) {
-                decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(BACKLOG), null);
             } else if (inbox.hasRoomFor(proposal)) {
-                inbox.offer(proposal);
+                gate.offer(proposal);
             } else {
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
             }
@@ -352,6 +358,7 @@ public final class PendingProposals {
      * node cannot tell whether theirs were among them.
      */
     public void skippedTo(long index) {
+        gate.served(0, 0, 0, 0); // no entry may follow that would lift the limit
         removeUpTo(index).forEach(request -> decide(request, Outcome.UNKNOWN, 0, Bytes.EMPTY, null));
     }
 

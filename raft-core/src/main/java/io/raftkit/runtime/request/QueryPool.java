@@ -87,7 +87,8 @@ final class QueryPool {
         running.add(job);
         loop.execute(() -> {
             try {
-                if (job.read().isDone() || (hasWaited && job.read().hasCallerLeft())) {
+                boolean isLate = apply.nanoTime() - job.capturedAt() >= maxWaitNanos; // the threads of a host were busy
+                if (isLate || job.read().isDone() || (hasWaited && job.read().hasCallerLeft())) {
                     refuse(job);
                 } else {
                     compute(job);
@@ -144,7 +145,7 @@ final class QueryPool {
 
     private void refuse(Job job) {
         close(job);
-        String reason = settings + " is computing " + MAX_RUNNING + " queries, and more wait: send fewer slow queries";
+        String reason = settings + " has no free thread for queries: send fewer slow queries";
         job.read()
                 .completeExceptionally(
                         lifecycle.isRunning() ? new OverloadedException(reason, true) : lifecycle.stopped());

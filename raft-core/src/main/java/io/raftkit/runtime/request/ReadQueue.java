@@ -51,6 +51,8 @@ public final class ReadQueue implements RiskSource {
     /** Set by the watch of this loop, so that a slow query ends a run of quick ones. */
     private volatile boolean isClockDue;
 
+    private volatile long turnBegunAt;
+
     /** The next read of the first batch. */
     private int position;
 
@@ -73,15 +75,22 @@ public final class ReadQueue implements RiskSource {
         this.machine = application.machine();
         this.names = application.names();
         this.lifecycle = lifecycle;
-        this.backlog = new Backlog(settings.config().requestTimeout());
+        this.backlog = Backlog.ofQueries(settings.config().requestTimeout());
         this.pool = new QueryPool(settings, loops, lifecycle);
     }
 
     /** Refuses a new query if too many wait. From any thread. */
     void admit(Read read) {
-        if (read.query != null && !backlog.admits()) {
+        if (read.query != null && !backlog.admits() && !isStuck()) {
+            backlog.refused();
             throw refusal();
         }
+    }
+
+    /** Without turns, the limit stays. Queries must wait then: that, unlike a refusal, makes a client move on. */
+    private boolean isStuck() {
+        return apply.nanoTime() - turnBegunAt
+                > settings.config().requestTimeout().toNanos();
     }
 
     private OverloadedException refusal() {
@@ -156,7 +165,11 @@ public final class ReadQueue implements RiskSource {
         List<Read> waiting = new ArrayList<>();
         batches.forEach(batch -> waiting.addAll(batch.unanswered()));
         long now = apply.nanoTime();
+        turnBegunAt = now;
         backlog.served(readsInTurn, waiting.size(), now - nanosInTurn, now);
+        if (waiting.size() > backlog.longestBurst()) {
+            backlog.refused();
+        }
         waiting.stream()
                 .skip(backlog.longestBurst())
                 .filter(read -> read.query != null && !read.isBegun())

@@ -178,9 +178,9 @@ public final class LeaderTimers {
 
     private CompletableFuture<Bytes> send(Bytes command) {
         try {
-            return requests.propose(command);
-        } catch (IllegalArgumentException tooLong) {
-            return CompletableFuture.failedFuture(tooLong);
+            return requests.proposeOfTimer(command);
+        } catch (Throwable e) { // it is too long, or its check has failed
+            return CompletableFuture.failedFuture(e);
         }
     }
 

@@ -47,7 +47,7 @@ final class TimerLane {
     boolean isEmpty() {
         try {
             return source.nextTimer().isEmpty();
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (Throwable e) {
             return false; // next() reports it
         }
     }
@@ -61,7 +61,7 @@ final class TimerLane {
         TimedCommand<Bytes> timer;
         try {
             timer = source.nextTimer().orElse(null);
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (Throwable e) {
             failed("nextTimer() or the codec throws " + e.getClass().getName() + ". The log has the stack", e, now);
             return null;
         }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -242,5 +243,20 @@ class SharedLoopsIT {
         view.open("h/a-apply").schedule(HOUR, group::clear);
         view.close();
         return new WeakReference<>(group);
+    }
+
+    @Test
+    void slowQueriesOfManyGroupsShareAFewThreads() throws Exception {
+        AtomicInteger begun = new AtomicInteger();
+        for (int i = 0; i < 30; i++) {
+            view("g" + i).open("h/g" + i + "-1-query").execute(() -> {
+                begun.incrementAndGet();
+                release.join();
+            });
+        }
+        await("four queries", () -> begun.get() >= 4);
+        manyBlockedGroupsDoNotStopAnother(); // the time that a pool takes to grow to 30 threads
+
+        assertThat(begun).hasValue(4);
     }
 }
