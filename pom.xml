@@ -438,6 +438,7 @@
                   <sourceFileInclude>io/raftkit/testkit/history/*.java</sourceFileInclude>
                   <sourceFileInclude>io/raftkit/testkit/script/*.java</sourceFileInclude>
                   <sourceFileInclude>io/raftkit/testkit/simulation/*.java</sourceFileInclude>
+                  <sourceFileInclude>io/raftkit/testkit/upgrade/*.java</sourceFileInclude>
                   <sourceFileInclude>io/raftkit/transport/netty/*.java</sourceFileInclude>
                   <sourceFileInclude>io/raftkit/typed/*.java</sourceFileInclude>
                   <sourceFileInclude>io/raftkit/consensus/HostMessage.java</sourceFileInclude>

@@ -10,6 +10,7 @@ module io.raftkit.testkit {
     exports io.raftkit.testkit.history;
     exports io.raftkit.testkit.script;
     exports io.raftkit.testkit.simulation;
+    exports io.raftkit.testkit.upgrade;
 
     opens io.raftkit.testkit.contract to
             org.junit.platform.commons;

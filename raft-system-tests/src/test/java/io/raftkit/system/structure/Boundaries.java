@@ -29,6 +29,7 @@ public final class Boundaries {
             "io.raftkit.testkit.history",
             "io.raftkit.testkit.script",
             "io.raftkit.testkit.simulation",
+            "io.raftkit.testkit.upgrade",
             "io.raftkit.transport.netty",
             "io.raftkit.typed");
 

@@ -77,7 +77,7 @@ record Layer(String packages, List<Layer> mayUse) {
             SERVER,
             COORDINATION);
     static final Layer TESTKIT =
-            layer("testkit..", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME, API, RECOVERY, MEMORY, CODEC);
+            layer("testkit..", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME, API, RECOVERY, MEMORY, CODEC, TYPED);
     static final Layer EXAMPLES = layer(
             "examples..",
             MODEL,

@@ -1,0 +1,21 @@
+package io.raftkit.testkit.upgrade.run;
+
+import io.raftkit.model.Bytes;
+import java.util.function.UnaryOperator;
+
+/**
+ * The circumstances of a scenario.
+ *
+ * @param hasSnapshots whether nodes take a snapshot before each restart, and compact their logs
+ * @param hasFaults whether nodes also crash and are cut off
+ * @param sendsEarly whether clients send the new version's commands before it is in force
+ * @param compared the part of a result, event or answer that must be equal
+ */
+public record Conditions(
+        long seed, boolean hasSnapshots, boolean hasFaults, boolean sendsEarly, UnaryOperator<Bytes> compared) {
+    @Override
+    public String toString() {
+        return (hasSnapshots ? "with" : "without") + " snapshots, " + (hasFaults ? "with faults, " : "") + "seed "
+                + seed;
+    }
+}

@@ -1,0 +1,165 @@
+package io.raftkit.testkit.upgrade.run;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the first result of each entry and the first answer to each query, and compares all later ones with them. */
+public final class Journal {
+    private static final int MAX_SHOWN_BYTES = 300;
+
+    /**
+     * A command that a node has applied.
+     *
+     * @param outputs the result, and then the events
+     */
+    public record Effect(String node, long index, int versionInForce, Bytes command, List<Bytes> outputs) {}
+
+    /**
+     * A query that a node has answered.
+     *
+     * @param outputs the answer; nothing if the query has failed
+     */
+    public record Answer(String node, Bytes query, List<Bytes> outputs) {}
+
+    private final UnaryOperator<Bytes> compared;
+    private final Map<Long, Effect> effects = new TreeMap<>();
+    private final Map<Bytes, Answer> answers = new TreeMap<>();
+    private long lastIndex;
+    private @Nullable String difference;
+
+    Journal(UnaryOperator<Bytes> compared) {
+        this.compared = compared;
+    }
+
+    /** In the order of the log. */
+    public List<Effect> effects() {
+        return List.copyOf(effects.values());
+    }
+
+    /** Those since the state has last changed. */
+    public List<Answer> answers() {
+        return List.copyOf(answers.values());
+    }
+
+    /** The last entry that has reached a state machine. */
+    long lastIndex() {
+        return lastIndex;
+    }
+
+    void advanceTo(long index) {
+        if (index > lastIndex) {
+            lastIndex = index;
+            answers.clear();
+        }
+    }
+
+    /** Wraps a state machine. A proxy passes on every method, on the heap and on disk alike. */
+    StateMachine observe(String node, StateMachine machine) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (arguments != null && arguments[0] instanceof ApplyContext context) {
+                advanceTo(context.index());
+            }
+            try {
+                return switch (method.getName()) {
+                    case "apply" ->
+                        apply(node, machine, (ApplyContext) Objects.requireNonNull(arguments)[0], (Bytes) arguments[1]);
+                    case "wrappedStateMachines" -> List.of(machine);
+                    default -> method.invoke(machine, arguments);
+                };
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+        };
+        Class<?> type = machine instanceof DurableStateMachine ? DurableStateMachine.class : StateMachine.class;
+        return (StateMachine) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
+    }
+
+    private Bytes apply(String node, StateMachine machine, ApplyContext context, Bytes command) {
+        List<Bytes> outputs = new ArrayList<>();
+        Bytes result = machine.apply(context.withPublisher(context.publisher().andThen(outputs::add)), command);
+        outputs.add(0, machine.comparedPart(command, result));
+        add(new Effect(node, context.index(), context.applicationVersion(), command, outputs));
+        return result;
+    }
+
+    void add(Effect effect) {
+        Effect first = effects.computeIfAbsent(effect.index(), any -> effect);
+        if (difference == null && differ(first.outputs(), effect.outputs())) {
+            difference = """
+                    the command %s in entry %d has different effects while version %d is in force:
+                      %s returned %s
+                      %s returned %s
+                    Change behaviour only once context.applicationVersion() has reached a higher version, keep the
+                    fields that the old version uses, and restore all that a snapshot holds""".formatted(
+                            show(effect.command()),
+                            effect.index(),
+                            effect.versionInForce(),
+                            first.node(),
+                            show(first.outputs()),
+                            effect.node(),
+                            show(effect.outputs()));
+        }
+    }
+
+    void add(Answer answer) {
+        Answer first = answers.computeIfAbsent(answer.query(), any -> answer);
+        if (difference == null && differ(first.outputs(), answer.outputs())) {
+            difference = """
+                    the query %s has different answers after entry %d:
+                      %s answered %s
+                      %s answered %s
+                    Both versions must build the same state from the same commands and snapshots. If only the form of
+                    the answer has changed, use Upgrade.comparing""".formatted(
+                            show(answer.query()),
+                            lastIndex,
+                            first.node(),
+                            show(first.outputs()),
+                            answer.node(),
+                            show(answer.outputs()));
+        }
+    }
+
+    /** Fails at the first difference. Inside {@code apply}, an error would only stop the node. */
+    void requireAgreement() {
+        if (difference != null) {
+            throw new AssertionError(difference);
+        }
+    }
+
+    private boolean differ(List<Bytes> one, List<Bytes> other) {
+        return !one.equals(other)
+                && !one.stream()
+                        .map(compared)
+                        .toList()
+                        .equals(other.stream().map(compared).toList());
+    }
+
+    private static String show(List<Bytes> outputs) {
+        return outputs.isEmpty()
+                ? "with an exception"
+                : outputs.stream().map(Journal::show).collect(Collectors.joining(" and the event "));
+    }
+
+    /** As text, with escapes for other bytes. */
+    static String show(Bytes bytes) {
+        StringBuilder text = new StringBuilder("'");
+        for (int i = 0; i < Math.min(bytes.length(), MAX_SHOWN_BYTES); i++) {
+            byte next = bytes.at(i);
+            text.append(next >= ' ' && next <= '~' ? Character.toString(next) : "\\x%02x".formatted(next));
+        }
+        return text.append(bytes.length() > MAX_SHOWN_BYTES ? "'.." : "'").toString();
+    }
+}

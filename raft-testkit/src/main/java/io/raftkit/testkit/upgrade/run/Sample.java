@@ -1,0 +1,181 @@
+package io.raftkit.testkit.upgrade.run;
+
+import io.raftkit.memory.MemoryLogStore;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.CorruptRecordException;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.HardState;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Snapshot;
+import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.LogStore;
+import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.testkit.upgrade.run.Journal.Answer;
+import io.raftkit.testkit.upgrade.run.Journal.Effect;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/** The data that a version has stored, and all that it has returned. FORMATS.md describes the file. */
+public record Sample(
+        int version,
+        List<LogEntry> log,
+        SnapshotMetadata metadata,
+        Bytes snapshot,
+        List<Effect> effects,
+        List<Answer> answers) {
+    private static final String HEADING = "RaftKit upgrade sample 1";
+
+    /** Reads the stores of a stopped node. */
+    static Sample of(int version, Servers servers, Journal journal) {
+        try (MemoryLogStore log = servers.log(Servers.FOUNDERS.get(0))) {
+            long lastIndex = open(servers, Servers.FOUNDERS.get(0)).lastIndex();
+            Snapshot latest = log.snapshots().latest().orElseThrow();
+            Bytes state = Bytes.wrap(log.snapshots().open(latest).readAllBytes());
+            return new Sample(
+                    version,
+                    log.read(0, lastIndex, Long.MAX_VALUE),
+                    latest.metadata(),
+                    state,
+                    journal.effects(),
+                    journal.answers());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static RecoveredLog open(Servers servers, NodeId id) {
+        return servers.log(id)
+                .recover(new LogStore.Context(
+                        GroupId.DEFAULT, id, servers.loops().open("disk")));
+    }
+
+    /** Fills the empty stores of all founders, and an empty journal. */
+    void fill(Servers servers, Journal journal, boolean hasSnapshot) {
+        LogEntry last = log.get(log.size() - 1);
+        for (NodeId id : Servers.FOUNDERS) {
+            open(servers, id);
+            try (MemoryLogStore store = servers.log(id);
+                    SnapshotStore.Writer writer = store.snapshots().begin(metadata)) {
+                var unused = store.write(new LogWrite(new HardState(last.term(), null), LogWrite.NO_TRUNCATION, log));
+                if (hasSnapshot) {
+                    snapshot.writeTo(writer.output());
+                    writer.commit();
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        journal.advanceTo(last.index());
+        effects.forEach(journal::add);
+        answers.forEach(journal::add);
+    }
+
+    /** The recorded version, whose clients repeat its requests. No node can run it. */
+    Version clients() {
+        return new Version(
+                version,
+                directory -> {
+                    throw new IllegalStateException("a sample has no state machine");
+                },
+                random -> effects.get(random.nextInt(effects.size())).command(),
+                random -> answers.get(random.nextInt(answers.size())).query());
+    }
+
+    /** Creates the file. */
+    public void writeTo(Path file) throws IOException {
+        List<String> lines = new ArrayList<>(List.of(HEADING, line("version", version)));
+        log.forEach(entry -> lines.add(line("entry", entry.record())));
+        lines.add(line("snapshot", metadata.lastIncluded().index(), metadata.configurationIndex(), snapshot));
+        effects.forEach(
+                each -> lines.add(line("effect", each.index(), each.versionInForce(), each.command(), each.outputs())));
+        answers.forEach(each -> lines.add(line("answer", each.query(), each.outputs())));
+        lines.add(checksum(lines));
+        Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+        Files.write(file, lines, StandardOpenOption.CREATE_NEW);
+    }
+
+    private static String line(Object... fields) {
+        return Stream.of(fields)
+                .flatMap(field -> field instanceof List<?> list ? list.stream() : Stream.of(field))
+                .map(field -> field instanceof Bytes bytes
+                        ? Base64.getEncoder().encodeToString(bytes.toByteArray())
+                        : field.toString())
+                .collect(Collectors.joining(","));
+    }
+
+    /** Without the ends of lines, which Git may change. */
+    private static String checksum(List<String> lines) {
+        CRC32C checksum = new CRC32C();
+        lines.forEach(line -> Bytes.utf8(line).update(checksum));
+        return line("checksum", checksum.getValue());
+    }
+
+    public static Sample readFrom(Path file) throws IOException {
+        List<String> lines = Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+        if (lines.isEmpty() || !lines.get(0).equals(HEADING)) {
+            throw new IOException(file + " is no sample of Application.record, or a later RaftKit has written it");
+        }
+        if (!lines.get(lines.size() - 1).equals(checksum(lines.subList(0, lines.size() - 1)))) {
+            throw new IOException(file + " has changed since it was recorded: restore it from your repository");
+        }
+        int version = Integer.parseInt(rows(lines, "version").get(0)[1]);
+        String node = "the recorded version " + version;
+        List<LogEntry> log = new ArrayList<>();
+        for (String[] row : rows(lines, "entry")) {
+            try {
+                log.add(LogEntry.parse(bytes(row[1])));
+            } catch (CorruptRecordException e) {
+                throw new IOException(file + " has an entry that this version of RaftKit cannot read", e);
+            }
+        }
+        String[] snapshot = rows(lines, "snapshot").get(0);
+        LogEntry last = log.get(Integer.parseInt(snapshot[1]) - 1);
+        LogEntry configuration = log.get(Integer.parseInt(snapshot[2]) - 1);
+        return new Sample(
+                version,
+                log,
+                new SnapshotMetadata(
+                        last.id(),
+                        configuration.index(),
+                        Configuration.decode(configuration.payload()),
+                        last.timestamp()),
+                bytes(snapshot[3]),
+                rows(lines, "effect").stream()
+                        .map(row -> new Effect(
+                                node, Long.parseLong(row[1]), Integer.parseInt(row[2]), bytes(row[3]), rest(row, 4)))
+                        .toList(),
+                rows(lines, "answer").stream()
+                        .map(row -> new Answer(node, bytes(row[1]), rest(row, 2)))
+                        .toList());
+    }
+
+    private static List<String[]> rows(List<String> lines, String kind) {
+        return lines.stream()
+                .filter(line -> line.startsWith(kind + ","))
+                .map(line -> line.split(",", -1))
+                .toList();
+    }
+
+    private static List<Bytes> rest(String[] row, int from) {
+        return Stream.of(row).skip(from).map(Sample::bytes).toList();
+    }
+
+    private static Bytes bytes(String field) {
+        return Bytes.wrap(Base64.getDecoder().decode(field));
+    }
+}

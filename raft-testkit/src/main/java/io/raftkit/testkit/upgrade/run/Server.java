@@ -1,0 +1,103 @@
+package io.raftkit.testkit.upgrade.run;
+
+import io.raftkit.RaftNode;
+import io.raftkit.Session;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.StateMachine;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A node from one start to its end. */
+final class Server {
+    /** The application that a node runs. */
+    record Deployment(Version version, boolean isNew, boolean isHeld) {
+        @Override
+        public String toString() {
+            return (isNew ? "new" : "old") + " version " + version.number() + (isHeld ? ", held" : "");
+        }
+
+        /** Fails: an old version that stops is harm, while a new one may only have refused. */
+        void fail(String what, Throwable cause) {
+            if (isNew) {
+                throw new Refusal(what, cause);
+            }
+            throw new AssertionError(what + ": " + Refusal.explain(cause), cause);
+        }
+    }
+
+    private final RaftNode node;
+    private final StateMachine machine;
+    private final Deployment deployment;
+    private @Nullable CompletableFuture<Session> session;
+
+    Server(RaftNode node, StateMachine machine, Deployment deployment) {
+        this.node = node;
+        this.machine = machine;
+        this.deployment = deployment;
+    }
+
+    RaftNode node() {
+        return node;
+    }
+
+    Deployment deployment() {
+        return deployment;
+    }
+
+    CompletableFuture<Bytes> proposeInSession(Bytes command) {
+        if (session == null
+                || session.isCompletedExceptionally()
+                || (session.isDone() && session.join().hasEnded())) {
+            session = Session.open(node);
+        }
+        return session.thenCompose(open -> open.propose(command));
+    }
+
+    boolean isValid(Bytes command) {
+        try {
+            var unused = machine.check(command);
+            return true;
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    Journal.Answer answer(Bytes query) {
+        try {
+            return new Journal.Answer(toString(), query, List.of(machine.query(query)));
+        } catch (RuntimeException e) {
+            return new Journal.Answer(toString(), query, List.of());
+        }
+    }
+
+    /** Whether the node's version and shapes are those of the cluster. */
+    boolean isInForce() {
+        return node.status().configuration().levels().application()
+                        == deployment.version().number()
+                && node.risks().stream().noneMatch(risk -> risk.kind() == Risk.Kind.VERSION_HELD);
+    }
+
+    /** In virtual time, this is a crash: the node cannot wait for a successor. */
+    void close() {
+        node.close();
+        if (machine instanceof AutoCloseable closeable) {
+            try {
+                closeable.close();
+            } catch (Exception e) {
+                throw new IllegalStateException("the state of " + this + " cannot be closed", e);
+            }
+        }
+    }
+
+    static String name(NodeId id, Deployment deployment) {
+        return id + " (" + deployment + ")";
+    }
+
+    @Override
+    public String toString() {
+        return name(node.id(), deployment);
+    }
+}

@@ -1,0 +1,330 @@
+package io.raftkit.testkit.upgrade.run;
+
+import static io.raftkit.testkit.upgrade.run.Servers.FOUNDERS;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.testkit.upgrade.run.Server.Deployment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Plays one scenario. Commands flow during each step, and the replicas are compared after it. */
+public final class UpgradeRun {
+    private static final List<NodeId> MAJORITY = FOUNDERS.subList(0, 2);
+    private static final NodeId LAST = FOUNDERS.get(2);
+    private static final NodeId NEWCOMER = NodeId.of("n4");
+    private static final int QUERIES = 50;
+    private static final int COMMANDS = 20;
+    private static final int RECORDED_COMMANDS = 100;
+    private static final int MAX_PAUSE_MILLIS = 80;
+    private static final int COMMANDS_PER_FAULT = 4;
+
+    /**
+     * The end of a run that has done no harm.
+     *
+     * @param refusal null if the scenario was completed. Otherwise the old version has run again with all data, unless
+     *     there is only a sample of it
+     */
+    public record Ending(Journal journal, @Nullable AssertionError refusal) {
+        public void requireAccepted() {
+            if (refusal != null) {
+                throw refusal;
+            }
+        }
+    }
+
+    private final String title;
+    private final Conditions conditions;
+    private final Deployment before;
+    private final Deployment after;
+    private final SplittableRandom random;
+    private final Journal journal;
+    private final Servers servers;
+    private final Set<Bytes> oldQueries = new TreeSet<>();
+    private final Set<Bytes> newQueries = new TreeSet<>();
+    private final List<String> steps = new ArrayList<>();
+    private boolean isUpgraded;
+
+    private UpgradeRun(String name, Version before, Version after, Conditions conditions) {
+        this.title = name + " (" + conditions + ")";
+        this.conditions = conditions;
+        this.before = new Deployment(before, false, false);
+        this.after = new Deployment(after, true, false);
+        this.random = new SplittableRandom(31 * conditions.seed() + title.hashCode());
+        this.journal = new Journal(conditions.compared());
+        this.servers = new Servers(random.split(), conditions.hasSnapshots(), journal);
+        for (int i = 0; i < QUERIES; i++) {
+            oldQueries.add(before.queries().apply(random));
+            newQueries.add(after.queries().apply(random));
+        }
+    }
+
+    /** Plays a scenario, and throws an {@link AssertionError} if it does harm. */
+    public static Ending play(Scenario scenario, Version before, Version after, Conditions conditions) {
+        String name = scenario.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        UpgradeRun run = new UpgradeRun(name, before, after, conditions);
+        return run.attempt(() -> run.follow(scenario), run::retreat);
+    }
+
+    /** Starts a version on recorded data, and throws an {@link AssertionError} if that does harm. */
+    public static Ending play(Sample sample, Version after, Conditions conditions) {
+        UpgradeRun run = new UpgradeRun("upgrade from the sample", sample.clients(), after, conditions);
+        return run.attempt(() -> run.resume(sample), () -> {});
+    }
+
+    /** Runs one version, with a snapshot in the middle of its log. */
+    public static Sample record(Version version) {
+        UpgradeRun run =
+                new UpgradeRun("recording", version, version, new Conditions(0, false, false, false, bytes -> bytes));
+        run.attempt(() -> run.begin(RECORDED_COMMANDS, true), () -> {}).requireAccepted();
+        return Sample.of(version.number(), run.servers, run.journal);
+    }
+
+    private Ending attempt(Runnable scenario, Runnable afterRefusal) {
+        try (servers) {
+            try {
+                scenario.run();
+                return new Ending(journal, null);
+            } catch (Refusal e) {
+                AssertionError refusal = report(e);
+                steps.add("go back, because " + e.getMessage());
+                afterRefusal.run();
+                return new Ending(journal, refusal);
+            }
+        } catch (AssertionError e) {
+            throw report(e);
+        }
+    }
+
+    private AssertionError report(Throwable failure) {
+        return new AssertionError(
+                title + ": " + failure.getMessage() + "\nSteps:\n  " + String.join("\n  ", steps), failure.getCause());
+    }
+
+    private void follow(Scenario scenario) {
+        begin(COMMANDS, conditions.hasSnapshots());
+        switch (scenario) {
+            case ROLLING_UPGRADE -> {
+                roll(FOUNDERS, after);
+                finish();
+                roll(FOUNDERS, after);
+            }
+            case LAGGING_MEMBER -> {
+                roll(MAJORITY, after);
+                lag(before);
+                lag(after);
+                finish();
+            }
+            case NEW_MEMBER -> {
+                roll(FOUNDERS, after);
+                finish();
+                join(NEWCOMER, after);
+            }
+            case FULL_RESTART -> {
+                restartAll();
+                finish();
+                snapshotIfWanted();
+                restartAll();
+            }
+            case ROLLBACK -> rollBack(MAJORITY, after);
+            case HELD_ROLLBACK -> rollBack(FOUNDERS, new Deployment(after.version(), true, true));
+        }
+    }
+
+    /** The absent member keeps the recorded version in force at first. */
+    private void resume(Sample sample) {
+        sample.fill(servers, journal, conditions.hasSnapshots());
+        journal.answers().forEach(answer -> oldQueries.add(answer.query()));
+        MAJORITY.forEach(id -> start(id, after));
+        compare();
+        lag(after);
+        finish();
+        join(NEWCOMER, after);
+        roll(FOUNDERS, after);
+    }
+
+    private void begin(int commands, boolean takesSnapshot) {
+        FOUNDERS.forEach(id -> start(id, before));
+        servers.settle();
+        requireServed(before, commands);
+        if (takesSnapshot) {
+            snapshot();
+        }
+        requireServed(before, commands);
+    }
+
+    private void finish() {
+        steps.add("wait for the " + after);
+        if (!servers.reach(() -> servers.running().stream().allMatch(Server::isInForce))) {
+            throw new Refusal("the " + after + " does not come into force:" + servers.problems(), null);
+        }
+        isUpgraded = true;
+        servers.settle();
+        requireServed(after, COMMANDS);
+    }
+
+    private void roll(List<NodeId> ids, Deployment deployment) {
+        for (NodeId id : ids) {
+            stop(id);
+            flow(COMMANDS / 2);
+            join(id, deployment);
+            snapshotIfWanted();
+        }
+    }
+
+    private void rollBack(List<NodeId> ids, Deployment deployment) {
+        roll(ids, deployment);
+        roll(ids, before);
+        requireServed(before, COMMANDS);
+    }
+
+    private void lag(Deployment deployment) {
+        stop(LAST);
+        compare();
+        flow(COMMANDS);
+        compare();
+        snapshotIfWanted();
+        join(LAST, deployment);
+    }
+
+    private void join(NodeId id, Deployment deployment) {
+        start(id, deployment);
+        flow(COMMANDS);
+        compare();
+    }
+
+    private void restartAll() {
+        FOUNDERS.forEach(this::stop);
+        FOUNDERS.forEach(id -> start(id, after));
+        if (!conditions.hasFaults()) {
+            compare(); // with the answers before the restart
+        }
+        flow(conditions.hasFaults() ? 4 * COMMANDS : COMMANDS);
+        compare();
+    }
+
+    /** After a refusal, the old version must still run. */
+    private void retreat() {
+        servers.deployed().forEach((id, deployment) -> {
+            servers.network().connect(id);
+            if (deployment.isNew()) {
+                stop(id);
+            }
+            start(id, before);
+        });
+        compare();
+        requireServed(before, COMMANDS);
+    }
+
+    private void start(NodeId id, Deployment deployment) {
+        steps.add("start " + Server.name(id, deployment));
+        servers.start(id, deployment);
+    }
+
+    private void stop(NodeId id) {
+        steps.add("stop " + id);
+        servers.stop(id);
+    }
+
+    private void snapshotIfWanted() {
+        if (conditions.hasSnapshots()) {
+            snapshot();
+        }
+    }
+
+    private void snapshot() {
+        steps.add("take snapshots");
+        for (Server server : servers.running()) {
+            servers.failureOf("a snapshot at " + server, server.node().snapshot())
+                    .ifPresent(cause -> server.deployment().fail(server + " cannot take a snapshot", cause));
+        }
+        compare();
+    }
+
+    /** Sends commands of both versions to any node, and does not wait: some are refused or lost. */
+    private void flow(int commands) {
+        List<Server> up = servers.running();
+        boolean hasNewClients = conditions.sendsEarly()
+                && up.stream().anyMatch(server -> server.deployment().isNew());
+        for (int i = 0; i < commands; i++) {
+            Deployment client = isUpgraded || (hasNewClients && random.nextBoolean()) ? after : before;
+            var unused =
+                    send(any(servers.running()), client.version().commands().apply(random));
+            servers.pass(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
+            if (conditions.hasFaults() && random.nextInt(COMMANDS_PER_FAULT) == 0) {
+                disturb(any(up));
+            }
+        }
+        up.forEach(server -> servers.network().connect(server.node().id()));
+    }
+
+    private void disturb(Server server) {
+        NodeId id = server.node().id();
+        Duration time = Duration.ofMillis(1L << random.nextInt(13));
+        if (random.nextBoolean()) {
+            steps.add("crash " + id + " for " + time.toMillis() + " ms");
+            servers.stop(id);
+            servers.pass(time);
+            servers.network().connect(id);
+            servers.start(id, server.deployment());
+        } else {
+            steps.add("cut off " + id);
+            servers.running()
+                    .forEach(each -> servers.network().connect(each.node().id()));
+            servers.network().disconnect(id);
+            servers.pass(time);
+        }
+    }
+
+    /** While all nodes run one version, they must apply each of its valid commands. */
+    private void requireServed(Deployment client, int commands) {
+        steps.add("send commands of the " + client);
+        int applied = 0;
+        for (int i = 0; i < commands; i++) {
+            Server server = any(servers.running());
+            Bytes command = client.version().commands().apply(random);
+            Optional<Throwable> failure = servers.failureOf("a result at " + server, send(server, command));
+            if (failure.isEmpty()) {
+                applied++;
+            } else if (failure.get() instanceof InvalidRequestException && server.isValid(command)) {
+                throw new AssertionError(server + " refuses its own command " + Journal.show(command) + ": "
+                        + failure.get().getMessage());
+            }
+        }
+        if (applied == 0) {
+            throw new AssertionError("no command of the " + client + " was applied: draw valid ones");
+        }
+        compare();
+    }
+
+    private CompletableFuture<Bytes> send(Server server, Bytes command) {
+        return random.nextBoolean() ? server.node().propose(command) : server.proposeInSession(command);
+    }
+
+    private Server any(List<Server> some) {
+        return some.get(random.nextInt(some.size()));
+    }
+
+    private void compare() {
+        servers.settle();
+        for (Server server : servers.running()) {
+            oldQueries.forEach(query -> journal.add(server.answer(query)));
+            if (isUpgraded && server.deployment().isNew()) {
+                newQueries.forEach(query -> journal.add(server.answer(query)));
+            }
+        }
+        journal.requireAgreement();
+        if (journal.answers().stream().allMatch(answer -> answer.outputs().isEmpty())) {
+            throw new AssertionError("every query fails, so states cannot be compared: draw valid ones");
+        }
+    }
+}
