@@ -25,6 +25,8 @@ import java.util.function.UnaryOperator;
  * query the same answer after the same entry. No node may stop, and the new version must come into force.
  */
 public final class Upgrade {
+    private static final int COMMANDS_PER_STEP = 20;
+
     private final Consumer<Conditions> scenarios;
     private long seed;
     private boolean sendsEarly = true;
@@ -96,7 +98,7 @@ public final class Upgrade {
      * @throws AssertionError at the first failure, with the scenario and its steps
      */
     public void run() {
-        scenarios.accept(new Conditions(seed, false, false, sendsEarly, compared));
-        scenarios.accept(new Conditions(seed, true, false, sendsEarly, compared));
+        scenarios.accept(new Conditions(seed, COMMANDS_PER_STEP, false, false, sendsEarly, compared));
+        scenarios.accept(new Conditions(seed, COMMANDS_PER_STEP, true, false, sendsEarly, compared));
     }
 }

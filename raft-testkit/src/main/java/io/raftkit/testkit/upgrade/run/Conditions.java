@@ -6,13 +6,19 @@ import java.util.function.UnaryOperator;
 /**
  * The circumstances of a scenario.
  *
+ * @param commands how many are sent in a step
  * @param hasSnapshots whether nodes take a snapshot before each restart, and compact their logs
  * @param hasFaults whether nodes also crash and are cut off
  * @param sendsEarly whether clients send the new version's commands before it is in force
  * @param compared the part of a result, event or answer that must be equal
  */
 public record Conditions(
-        long seed, boolean hasSnapshots, boolean hasFaults, boolean sendsEarly, UnaryOperator<Bytes> compared) {
+        long seed,
+        int commands,
+        boolean hasSnapshots,
+        boolean hasFaults,
+        boolean sendsEarly,
+        UnaryOperator<Bytes> compared) {
     @Override
     public String toString() {
         return (hasSnapshots ? "with" : "without") + " snapshots, " + (hasFaults ? "with faults, " : "") + "seed "

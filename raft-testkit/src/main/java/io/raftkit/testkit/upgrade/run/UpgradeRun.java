@@ -23,7 +23,6 @@ public final class UpgradeRun {
     private static final NodeId LAST = FOUNDERS.get(2);
     private static final NodeId NEWCOMER = NodeId.of("n4");
     private static final int QUERIES = 50;
-    private static final int COMMANDS = 20;
     private static final int RECORDED_COMMANDS = 100;
     private static final int MAX_PAUSE_MILLIS = 80;
     private static final int COMMANDS_PER_FAULT = 4;
@@ -83,9 +82,12 @@ public final class UpgradeRun {
 
     /** Runs one version, with a snapshot in the middle of its log. */
     public static Sample record(Version version) {
-        UpgradeRun run =
-                new UpgradeRun("recording", version, version, new Conditions(0, false, false, false, bytes -> bytes));
-        run.attempt(() -> run.begin(RECORDED_COMMANDS, true), () -> {}).requireAccepted();
+        UpgradeRun run = new UpgradeRun(
+                "recording",
+                version,
+                version,
+                new Conditions(0, RECORDED_COMMANDS, false, false, false, bytes -> bytes));
+        run.attempt(() -> run.begin(true), () -> {}).requireAccepted();
         return Sample.of(version.number(), run.servers, run.journal);
     }
 
@@ -111,7 +113,7 @@ public final class UpgradeRun {
     }
 
     private void follow(Scenario scenario) {
-        begin(COMMANDS, conditions.hasSnapshots());
+        begin(conditions.hasSnapshots());
         switch (scenario) {
             case ROLLING_UPGRADE -> {
                 roll(FOUNDERS, after);
@@ -152,14 +154,14 @@ public final class UpgradeRun {
         roll(FOUNDERS, after);
     }
 
-    private void begin(int commands, boolean takesSnapshot) {
+    private void begin(boolean takesSnapshot) {
         FOUNDERS.forEach(id -> start(id, before));
         servers.settle();
-        requireServed(before, commands);
+        requireServed(before);
         if (takesSnapshot) {
             snapshot();
         }
-        requireServed(before, commands);
+        requireServed(before);
     }
 
     private void finish() {
@@ -169,13 +171,13 @@ public final class UpgradeRun {
         }
         isUpgraded = true;
         servers.settle();
-        requireServed(after, COMMANDS);
+        requireServed(after);
     }
 
     private void roll(List<NodeId> ids, Deployment deployment) {
         for (NodeId id : ids) {
             stop(id);
-            flow(COMMANDS / 2);
+            flow(conditions.commands() / 2);
             join(id, deployment);
             snapshotIfWanted();
         }
@@ -184,13 +186,13 @@ public final class UpgradeRun {
     private void rollBack(List<NodeId> ids, Deployment deployment) {
         roll(ids, deployment);
         roll(ids, before);
-        requireServed(before, COMMANDS);
+        requireServed(before);
     }
 
     private void lag(Deployment deployment) {
         stop(LAST);
         compare();
-        flow(COMMANDS);
+        flow(conditions.commands());
         compare();
         snapshotIfWanted();
         join(LAST, deployment);
@@ -198,7 +200,7 @@ public final class UpgradeRun {
 
     private void join(NodeId id, Deployment deployment) {
         start(id, deployment);
-        flow(COMMANDS);
+        flow(conditions.commands());
         compare();
     }
 
@@ -208,7 +210,7 @@ public final class UpgradeRun {
         if (!conditions.hasFaults()) {
             compare(); // with the answers before the restart
         }
-        flow(conditions.hasFaults() ? 4 * COMMANDS : COMMANDS);
+        flow(conditions.hasFaults() ? 4 * conditions.commands() : conditions.commands());
         compare();
     }
 
@@ -222,7 +224,7 @@ public final class UpgradeRun {
             start(id, before);
         });
         compare();
-        requireServed(before, COMMANDS);
+        requireServed(before);
     }
 
     private void start(NodeId id, Deployment deployment) {
@@ -286,10 +288,10 @@ public final class UpgradeRun {
     }
 
     /** While all nodes run one version, they must apply each of its valid commands. */
-    private void requireServed(Deployment client, int commands) {
+    private void requireServed(Deployment client) {
         steps.add("send commands of the " + client);
         int applied = 0;
-        for (int i = 0; i < commands; i++) {
+        for (int i = 0; i < conditions.commands(); i++) {
             Server server = any(servers.running());
             Bytes command = client.version().commands().apply(random);
             Optional<Throwable> failure = servers.failureOf("a result at " + server, send(server, command));

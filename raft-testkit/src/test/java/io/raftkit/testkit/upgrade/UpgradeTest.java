@@ -1,0 +1,224 @@
+package io.raftkit.testkit.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.StateMachines;
+import io.raftkit.fixtures.Counter;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.SnapshotVersion;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.testkit.files.CrashFileSystem;
+import io.raftkit.testkit.simulation.host.StateInFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UpgradeTest {
+    private static final Application<Bytes, Bytes> FIRST = version(1, Counter::new);
+
+    @TempDir
+    Path directory;
+
+    /** Counts each command twice from some version on. */
+    private static class Doubling extends Counter {
+        private final int since;
+
+        Doubling(int since) {
+            this.since = since;
+        }
+
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            Bytes result = super.apply(context, command);
+            return context.applicationVersion() >= since ? super.apply(context, command) : result;
+        }
+    }
+
+    /** Has another format of snapshots from some version on, and reads both. */
+    private static final class Reformatted extends Counter {
+        private final int since;
+
+        Reformatted(int since) {
+            this.since = since;
+        }
+
+        @Override
+        public Capture capture() {
+            return Bytes.utf8((SnapshotVersion.inForce() >= since ? "#" : "") + count())::writeTo;
+        }
+
+        @Override
+        public void restore(InputStream source) throws IOException {
+            super.restore(Bytes.utf8(Bytes.wrap(source.readAllBytes()).toUtf8().replace("#", ""))
+                    .asInputStream());
+        }
+    }
+
+    private static Application<Bytes, Bytes> version(int number, Supplier<StateMachine> machines) {
+        return withRequests(Application.of(number, machines));
+    }
+
+    private static Application<Bytes, Bytes> withRequests(Application<Bytes, Bytes> application) {
+        return application.commands(random -> Bytes.utf8("add")).queries(random -> Bytes.utf8("count"));
+    }
+
+    private Path sample(Application<?, ?> application) throws IOException {
+        Path file = directory.resolve("samples/1.txt");
+        application.record(file);
+        return file;
+    }
+
+    /** With the old classes, and with their sample. */
+    private void assertFound(Supplier<StateMachine> second, String... words) throws IOException {
+        for (Upgrade upgrade :
+                List.of(Upgrade.of(FIRST, version(2, second)), Upgrade.of(sample(FIRST), version(2, second)))) {
+            assertThatThrownBy(upgrade::run).isInstanceOf(AssertionError.class).hasMessageContainingAll(words);
+        }
+    }
+
+    @Test
+    void changedBehaviourWithoutATestOfTheVersionIsFound() throws IOException {
+        assertFound(
+                () -> new Doubling(0), "the command 'add'", "returned '1'", "(new version 2) returned '2'", "seed 0");
+    }
+
+    @Test
+    void aNewEventWithoutATestOfTheVersionIsFound() throws IOException {
+        class Publishing extends Counter {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                context.publish(command);
+                return super.apply(context, command);
+            }
+        }
+        assertFound(Publishing::new, "returned '1' and the event 'add'");
+    }
+
+    @Test
+    void aChangedAnswerIsFoundUnlessThatPartIsLeftOut() throws IOException {
+        class Verbose extends Counter {
+            @Override
+            public Bytes query(Bytes query) {
+                return Bytes.utf8(count() + " commands");
+            }
+        }
+        assertFound(Verbose::new, "the query 'count' has different answers", "Upgrade.comparing");
+
+        Upgrade.of(directory.resolve("samples/1.txt"), version(2, Verbose::new))
+                .comparing(bytes -> Bytes.utf8(bytes.toUtf8().replace(" commands", "")))
+                .run();
+    }
+
+    @Test
+    @Tag("full")
+    void anOldSnapshotThatIsMisreadIsFound() throws IOException {
+        class Forgetful extends Counter {
+            @Override
+            public void restore(InputStream source) throws IOException {
+                source.readAllBytes();
+            }
+        }
+        assertFound(Forgetful::new, "with snapshots", "(new version 2) returned '1'");
+    }
+
+    @Test
+    @Tag("full")
+    void aSnapshotMustBeReadableByTheVersionInForce() {
+        assertThatThrownBy(Upgrade.of(FIRST, version(2, () -> new Reformatted(0)))::run)
+                .hasMessageContainingAll("(old version 1) has stopped", "cannot be restored", "take snapshots");
+
+        Upgrade.of(FIRST, version(2, () -> new Reformatted(2))).run();
+    }
+
+    @Test
+    void aVersionThatFailsInItsReplayIsReported() throws IOException {
+        class Failing extends Counter {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                throw new IllegalStateException("no such account");
+            }
+        }
+        assertFound(Failing::new, "(new version 2) has stopped", "no such account");
+    }
+
+    @Test
+    void aCommandThatNeverComesIntoForceIsFound() throws IOException {
+        class Early extends Counter {
+            @Override
+            public OptionalInt check(Bytes command) {
+                return OptionalInt.of(3);
+            }
+        }
+        assertFound(Early::new, "refuses its own command 'add'", "needs application version 3");
+    }
+
+    @Test
+    @Tag("full")
+    void uncheckedNewCommandsMustWaitForTheUpgrade() {
+        class Strict extends Counter {
+            @Override
+            public Bytes apply(ApplyContext context, Bytes command) {
+                return command.isEmpty() ? command : super.apply(context, command);
+            }
+        }
+        Upgrade upgrade =
+                Upgrade.of(version(1, Strict::new), version(2, Counter::new).commands(random -> Bytes.EMPTY));
+
+        assertThatThrownBy(upgrade::run).hasMessageContaining("has different effects");
+        upgrade.newCommandsAfterwards().run();
+    }
+
+    @Test
+    @Tag("full")
+    void aStateOnDiskIsUpgraded() throws IOException {
+        Path parent = CrashFileSystem.create().directory("states");
+        var first = withRequests(Application.onDisk(1, parent, files -> new StateInFile(new Counter(), files)));
+        var second = withRequests(Application.onDisk(2, parent, files -> new StateInFile(new Doubling(2), files)));
+
+        Upgrade.of(first, second).run();
+        Upgrade.of(sample(first), second).run();
+    }
+
+    @Test
+    @Tag("full")
+    void aSecondStateMachineIsAdded() {
+        Upgrade.of(FIRST, version(2, () -> StateMachines.of("a", new Counter()).and("b", new Counter(), 2)))
+                .run();
+    }
+
+    @Test
+    void aSampleIsNeverReplacedAndSurvivesOnlyOtherLineEnds() throws IOException {
+        Path file = sample(FIRST);
+        assertThatThrownBy(() -> FIRST.record(file)).isInstanceOf(FileAlreadyExistsException.class);
+
+        Files.writeString(file, String.join("\r\n", Files.readAllLines(file)));
+        Upgrade.of(file, version(2, () -> new Doubling(2))).run();
+
+        Files.writeString(file, Files.readString(file).replace("version,1", "version,0"));
+        assertThatThrownBy(() -> Upgrade.of(file, FIRST)).hasMessageContaining("has changed since it was recorded");
+        Files.writeString(file, "");
+        assertThatThrownBy(() -> Upgrade.of(file, FIRST)).hasMessageContaining("is no sample");
+    }
+
+    @Test
+    void aTestThatWouldCompareNothingFails() {
+        class Mute extends Counter {
+            @Override
+            public Bytes query(Bytes query) {
+                throw new IllegalArgumentException();
+            }
+        }
+        assertThatThrownBy(Upgrade.of(version(0, Mute::new), FIRST)::run).hasMessageContaining("every query fails");
+        assertThatThrownBy(Upgrade.of(FIRST, Application.of(2, Counter::new))::run)
+                .hasMessageContaining("call Application.queries");
+        assertThatThrownBy(() -> Upgrade.of(FIRST, version(0, Counter::new))).hasMessageContaining("old version first");
+    }
+}
