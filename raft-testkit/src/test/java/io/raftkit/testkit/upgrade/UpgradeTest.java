@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
-import io.raftkit.spi.SnapshotVersion;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.files.CrashFileSystem;
 import io.raftkit.testkit.simulation.host.StateInFile;
+import io.raftkit.typed.SnapshotVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -52,7 +52,7 @@ class UpgradeTest {
 
         @Override
         public Capture capture() {
-            return Bytes.utf8((SnapshotVersion.inForce() >= since ? "#" : "") + count())::writeTo;
+            return Bytes.utf8((SnapshotVersion.inForce().orElseThrow() >= since ? "#" : "") + count())::writeTo;
         }
 
         @Override

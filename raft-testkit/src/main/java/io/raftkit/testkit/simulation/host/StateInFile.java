@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
 
 /** Keeps the state of another state machine in a file, which each commit replaces. */
 public final class StateInFile implements DurableStateMachine {
@@ -72,6 +74,16 @@ public final class StateInFile implements DurableStateMachine {
     public Bytes apply(ApplyContext context, Bytes command) {
         uncommitted++;
         return machine.apply(context, command);
+    }
+
+    @Override
+    public OptionalInt check(Bytes command) {
+        return machine.check(command);
+    }
+
+    @Override
+    public List<?> wrappedStateMachines() {
+        return List.of(machine);
     }
 
     @Override

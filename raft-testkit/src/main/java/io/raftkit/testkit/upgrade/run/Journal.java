@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -80,7 +81,11 @@ public final class Journal {
                     default -> method.invoke(machine, arguments);
                 };
             } catch (InvocationTargetException e) {
-                throw e.getTargetException();
+                Throwable cause = e.getTargetException();
+                // A node names the snapshot only for an IOException.
+                throw method.getName().equals("restore") && cause instanceof RuntimeException
+                        ? new IOException(cause)
+                        : cause;
             }
         };
         Class<?> type = machine instanceof DurableStateMachine ? DurableStateMachine.class : StateMachine.class;

@@ -32,7 +32,7 @@ final class Servers implements AutoCloseable {
     static final List<NodeId> FOUNDERS =
             Stream.of("n1", "n2", "n3").map(NodeId::of).toList();
 
-    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(20);
     private static final long JITTER_NANOS = 1_000_000;
 

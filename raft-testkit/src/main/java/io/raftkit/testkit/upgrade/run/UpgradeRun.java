@@ -157,6 +157,7 @@ public final class UpgradeRun {
     private void begin(boolean takesSnapshot) {
         FOUNDERS.forEach(id -> start(id, before));
         servers.settle();
+        servers.pass(Duration.ofSeconds(1)); // the first declarations and their snapshot precede all commands
         requireServed(before);
         if (takesSnapshot) {
             snapshot();
