@@ -146,7 +146,7 @@ class ChangesTest {
     }
 
     private static Scenario scenario(int column) {
-        return Scenario.values()[column / 2];
+        return List.of(Scenario.values()).get(column / 2);
     }
 
     private static Conditions conditions(int column, long seed, boolean hasFaults) {

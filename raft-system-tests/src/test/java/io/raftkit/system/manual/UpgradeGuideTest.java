@@ -43,7 +43,7 @@ class UpgradeGuideTest {
     }
 
     static final class OldBank extends Balance<OldBank.Deposit> {
-        static final Protocol<Deposit, String, Long> PROTOCOL = protocol(Deposit.class);
+        static final Protocol<OldBank.Deposit, String, Long> PROTOCOL = protocol(OldBank.Deposit.class);
 
         record Deposit(long amount, long fee) {}
 
@@ -53,7 +53,7 @@ class UpgradeGuideTest {
     }
 
     static final class Bank extends Balance<Bank.Deposit> {
-        static final Protocol<Deposit, String, Long> PROTOCOL = protocol(Deposit.class);
+        static final Protocol<Bank.Deposit, String, Long> PROTOCOL = protocol(Bank.Deposit.class);
 
         record Deposit(long amount, long fee, @Since(2) long bonus) {}
 
@@ -66,7 +66,7 @@ class UpgradeGuideTest {
         record Deposit(long amount) {}
 
         FreeBank() {
-            super(Deposit::amount);
+            super(FreeBank.Deposit::amount);
         }
     }
 

@@ -5,6 +5,7 @@ import static io.raftkit.testkit.upgrade.run.Servers.FOUNDERS;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.upgrade.run.Server.Deployment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class UpgradeRun {
     private static final int RECORDED_COMMANDS = 100;
     private static final int MAX_PAUSE_MILLIS = 80;
     private static final int COMMANDS_PER_FAULT = 4;
+    private static final Duration DECLARING = Duration.ofSeconds(1);
 
     /**
      * The end of a run that has done no harm.
@@ -157,7 +159,7 @@ public final class UpgradeRun {
     private void begin(boolean takesSnapshot) {
         FOUNDERS.forEach(id -> start(id, before));
         servers.settle();
-        servers.pass(Duration.ofSeconds(1)); // the first declarations and their snapshot precede all commands
+        servers.pass(DECLARING); // the first declarations and their snapshot precede all commands
         requireServed(before);
         if (takesSnapshot) {
             snapshot();
@@ -187,7 +189,7 @@ public final class UpgradeRun {
     private void rollBack(List<NodeId> ids, Deployment deployment) {
         roll(ids, deployment);
         roll(ids, before);
-        requireServed(before);
+        requireOldVersionServed();
     }
 
     private void lag(Deployment deployment) {
@@ -225,6 +227,14 @@ public final class UpgradeRun {
             start(id, before);
         });
         compare();
+        requireOldVersionServed();
+    }
+
+    /** A member counts as upgraded until it has declared again. It repeats a lost declaration after the timeout. */
+    private void requireOldVersionServed() {
+        servers.pass(
+                conditions.hasFaults() ? RaftConfig.DEFAULTS.requestTimeout().plus(DECLARING) : DECLARING);
+        servers.settle();
         requireServed(before);
     }
 
