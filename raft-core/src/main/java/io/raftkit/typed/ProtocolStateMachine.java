@@ -2,9 +2,11 @@ package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.shapes.CommandProbe;
 import io.raftkit.shapes.Described;
 import io.raftkit.shapes.Shaped;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.json.Omissions;
@@ -23,11 +25,12 @@ import org.slf4j.LoggerFactory;
 class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolStateMachine.class);
 
-    /** The codecs of queries, and the function that answers them. */
-    record Answering<P, A>(Queries<P, A> codecs, Function<P, A> answer) {}
+    /** The codecs of queries, and the functions that answer them. */
+    record Answering<P, A>(
+            Queries<P, A> codecs, Function<P, A> answer, Function<P, Optional<QueryCapture<A>>> capture) {}
 
     private final Protocol<C, Q, R> protocol;
-    private final Answering<?, ?> answering;
+    private final TypedQueries<?, ?> queries;
     private final CommandReader<C> commands;
     private final TypedStateMachine<C, Q, R> machine;
     private final @Nullable Described stateType;
@@ -37,10 +40,10 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     private @Nullable Described commandType;
 
     ProtocolStateMachine(Protocol<C, Q, R> protocol, TypedStateMachine<C, Q, R> machine, Answering<?, ?> answering) {
-        this.answering = answering;
         this.protocol = protocol;
         this.commands = new CommandReader<>(protocol.commands());
         this.machine = machine;
+        this.queries = new TypedQueries<>(answering, commands);
         this.stateType = DeclaredStateMachine.typeOf(machine).orElse(null);
     }
 
@@ -93,12 +96,12 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public Bytes query(Bytes query) {
-        return query(answering, query);
+        return queries.answer(query);
     }
 
-    private <P, A> Bytes query(Answering<P, A> by, Bytes query) {
-        P decoded = commands.exclusively(() -> by.codecs.query(query));
-        return done(by.codecs.answers(), by.answer.apply(decoded));
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        return queries.capture(query);
     }
 
     /** The codecs may share a serializer that is not thread-safe, so no check runs meanwhile. */
@@ -126,6 +129,11 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     @Override
     public void restore(InputStream source) throws IOException {
         machine.restore(source);
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer().map(timer -> commands.exclusively(() -> timer.map(protocol.commands()::encode)));
     }
 
     @Override

@@ -1,10 +1,14 @@
 package io.raftkit.typed;
 
+import io.raftkit.model.TimedCommand;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.TimerSource;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 
 /**
  * A {@link StateMachine} whose commands, queries and results are values. The same rules apply. Its state is on the
@@ -14,12 +18,17 @@ import java.io.InputStream;
  * @param <Q> the type of queries
  * @param <R> the results of both
  */
-public interface TypedStateMachine<C, Q, R> {
+public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
     /** Applies a committed command. See {@link StateMachine#apply}. */
     R apply(ApplyContext context, C command);
 
     /** Answers a query without changing the state. See {@link StateMachine#query}. */
     R query(Q query);
+
+    /** Answers a slow query in two steps; empty to let {@link #query} answer. See {@link StateMachine#captureQuery}. */
+    default Optional<QueryCapture<R>> captureQuery(Q query) {
+        return Optional.empty();
+    }
 
     /** Captures the present state. See {@link StateMachine#capture}. */
     Capture capture();
@@ -29,4 +38,9 @@ public interface TypedStateMachine<C, Q, R> {
 
     /** A client's session has ended. See {@link StateMachine#sessionEnded}. */
     default void sessionEnded(ApplyContext context, long session) {}
+
+    @Override
+    default Optional<TimedCommand<C>> nextTimer() {
+        return Optional.empty();
+    }
 }

@@ -1,11 +1,14 @@
 package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** Commits a durable state machine as a node does: now and then, before each capture, and after it was restored. */
@@ -51,6 +54,11 @@ final class CommittingStateMachine implements StateMachine {
     }
 
     @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer();
+    }
+
+    @Override
     public void sessionEnded(ApplyContext context, long session) {
         machine.sessionEnded(context, session);
     }
@@ -58,6 +66,11 @@ final class CommittingStateMachine implements StateMachine {
     @Override
     public Bytes query(Bytes query) {
         return machine.query(query);
+    }
+
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        return machine.captureQuery(query);
     }
 
     @Override
