@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.files.CrashFileSystem;
 import io.raftkit.testkit.simulation.host.StateInFile;
@@ -15,6 +16,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -106,8 +108,9 @@ class UpgradeTest {
     void aChangedAnswerIsFoundUnlessThatPartIsLeftOut() throws IOException {
         class Verbose extends Counter {
             @Override
-            public Bytes query(Bytes query) {
-                return Bytes.utf8(count() + " commands");
+            public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+                long count = count();
+                return Optional.of(() -> Bytes.utf8(count + " commands"));
             }
         }
         assertFound(Verbose::new, "the query 'count' has different answers", "Upgrade.comparing");

@@ -5,6 +5,7 @@ import io.raftkit.Session;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -66,8 +67,8 @@ final class Server {
     }
 
     Journal.Answer answer(Bytes query) {
-        try {
-            return new Journal.Answer(toString(), query, List.of(machine.query(query)));
+        try (QueryCapture<Bytes> capture = machine.captureQuery(query).orElse(() -> machine.query(query))) {
+            return new Journal.Answer(toString(), query, List.of(capture.answer()));
         } catch (RuntimeException e) {
             return new Journal.Answer(toString(), query, List.of());
         }
