@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A server returns to 0.3.0 while its feature level is held, and loses nothing by an attempt after that. */
 @Tag("releases")
@@ -25,8 +25,12 @@ class WayBackIT {
     private final List<String> pairs = new ArrayList<>();
 
     @ParameterizedTest
-    @ValueSource(strings = {"--state=heap", "--state=disk"})
-    void theReleaseOpensDataOfItsLevelAndRefusesNewerData(String state, @TempDir Path directory) throws Exception {
+    @CsvSource({
+        "--state=heap, the cluster uses feature level " + Levels.NEWEST,
+        "--state=disk, the position stored by the state machine is damaged"
+    })
+    void theReleaseOpensDataOfItsLevelAndRefusesNewerData(String state, String refusal, @TempDir Path directory)
+            throws Exception {
         Member member = ExampleServer.cluster(directory, 1).get(0);
         serve(member, release, state);
         serve(member, Build.CURRENT, state, "--newest-features=" + Levels.REVISED_RULES);
@@ -35,7 +39,7 @@ class WayBackIT {
 
         Map<Path, Long> before = checksums(directory);
         try (ExampleServer old = start(member, release, state)) {
-            assertThat(old.awaitRefusal()).contains("the cluster uses feature level " + Levels.NEWEST);
+            assertThat(old.awaitRefusal()).contains(refusal);
         }
         assertThat(checksums(directory)).isEqualTo(before);
         serve(member, Build.CURRENT, state);
