@@ -54,6 +54,13 @@ public final class Parts extends AbstractList<StateMachine> implements RiskSourc
         return parts.size();
     }
 
+    /** The first comes first. */
+    public Map<String, StateMachine> byName() {
+        Map<String, StateMachine> named = new LinkedHashMap<>();
+        parts.forEach(part -> named.put(part.address().name(), part.machine()));
+        return named;
+    }
+
     boolean hasInForce(Address address, int applicationVersion) {
         for (Part part : parts) {
             if (part.address().equals(address)) {

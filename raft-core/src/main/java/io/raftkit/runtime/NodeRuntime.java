@@ -161,8 +161,10 @@ public final class NodeRuntime implements AutoCloseable {
 
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
-            NodeComponent wired = DaggerNodeComponent.factory()
-                    .create(ports, early, settings, loops, log, owner, trust, requests, core);
+            NodeComponent wired =
+                    DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, trust, requests, core);
+            wired.shapeCheck().run(start, wired.status().configuration());
+            wired.versionDeclarer().start();
             early.lifecycle().onFailure(cause -> failed(wired, cause));
             early.diskPolicy()
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
@@ -218,6 +220,7 @@ public final class NodeRuntime implements AutoCloseable {
                 state,
                 settings.random(),
                 loops.raft().nanoTime());
+        core.withholdVersion();
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;
     }
