@@ -144,7 +144,6 @@ public final class Coordination implements AutoCloseable {
         checkSessionTimeout(sessionTimeout);
         RaftServer running = server.stateMachine(machine).start();
         Coordination started = new Coordination(running.node(), sessionTimeout, running);
-        started.expiry.watchAllMaps();
         started.connect(); // beside members of feature level 1, the first session needs them all
         return started;
     }

@@ -4,6 +4,7 @@ import io.raftkit.coordination.PermitRequest.Side;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.snapshot.PersistentMap;
 import io.raftkit.spi.StateMachine;
 import java.io.BufferedInputStream;
@@ -15,6 +16,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ final class CoordinationState implements StateMachine {
     private Maps maps = Maps.EMPTY;
     private LeaseTable leases = new LeaseTable();
     private boolean isRevised;
+
+    /** Whether this server has seen a timer expire values since all members have timers. Not part of the state. */
+    private boolean hasSeenTimer;
 
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
@@ -89,6 +94,7 @@ final class CoordinationState implements StateMachine {
                 });
             }
             case Messages.EXPIRE -> {
+                hasSeenTimer |= context.session() == 0 && context.features() >= Levels.SHAPES;
                 return Messages.number(maps.untilNextExpiry(context.timestamp()));
             }
             default -> {
@@ -154,6 +160,11 @@ final class CoordinationState implements StateMachine {
     }
 
     @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return maps.nextTimer();
+    }
+
+    @Override
     public void sessionEnded(ApplyContext context, long session) {
         enter(context);
         claims.sessionEnded(context, session);
@@ -170,7 +181,7 @@ final class CoordinationState implements StateMachine {
                 case Messages.QUERY_USES -> uses(source.readUTF(), source.readUTF(), source.readInt());
                 case Messages.QUERY_HOLDERS -> countHolders(source.readUTF(), source.readLong(), source.readLong());
                 case Messages.QUERY_LEASES -> leases.timesLeft();
-                case Messages.QUERY_LIFETIMES -> Messages.number(maps.due().size());
+                case Messages.QUERY_LIFETIMES -> maps.lifetimes(source.read() > 0 && hasSeenTimer);
                 case Messages.QUERY_HOLDER -> claims.holder(source.readUTF());
                 case Messages.QUERY_COUNTER -> Messages.number(counter(source.readUTF()));
                 case Messages.QUERY_VALUE -> value(new Maps.Key(source.readUTF(), source.readUTF()));

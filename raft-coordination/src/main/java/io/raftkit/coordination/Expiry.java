@@ -1,16 +1,18 @@
 package io.raftkit.coordination;
 
-import io.raftkit.Consistency;
+import io.raftkit.model.Bytes;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Triggers the removal of expired map entries. Log time advances only when an entry is appended. A process that uses
- * expiring entries therefore proposes a command when the next one is due, and before it returns one. Each process does
- * so at most once a second. A client that may only read cannot, so servers do it for all maps: see
- * {@link #watchAllMaps}.
+ * Removes expired map entries where the leader's timer ({@link Maps#nextTimer}) may not have, at most once a second:
+ *
+ * <ul>
+ *   <li>before a read returns an entry with a lifetime, because after an outage the read may precede the timer;
+ *   <li>when an entry is overdue, until a server confirms that timers work. Leaders up to 0.3.0 have none.
+ * </ul>
  */
 final class Expiry {
     private static final Duration PRECISION = Duration.ofSeconds(1);
@@ -19,8 +21,13 @@ final class Expiry {
     /** A client that was refused tries again after this time, because its token may change. */
     private static final Duration AFTER_REFUSAL = Duration.ofMinutes(1);
 
+    /** Lets the leader's timer come first. */
+    private static final Duration GRACE = Duration.ofMillis(500);
+
     private final Coordination coordination;
     private final SessionLink link;
+
+    private volatile boolean hasTimers;
 
     // Both by the monotonic clock.
     private @Nullable Long doneAt;
@@ -29,23 +36,6 @@ final class Expiry {
     Expiry(Coordination coordination, SessionLink link) {
         this.coordination = coordination;
         this.link = link;
-    }
-
-    /** Removes the expired entries of all maps until the coordination is closed, also if their writers are gone. */
-    void watchAllMaps() {
-        EventSubscription changes = new EventSubscription(
-                coordination.access(),
-                Messages.queryLifetimes(),
-                count -> soonIf(count.longAt(0) > 0),
-                event -> soonIf(Messages.setsLifetime(event)));
-        var unused = coordination.subscribe(changes);
-        changes.read(Consistency.LINEARIZABLE);
-    }
-
-    private void soonIf(boolean hasLifetime) {
-        if (hasLifetime) {
-            later(Duration.ZERO); // the result of the command is the time until the next expiry
-        }
     }
 
     /** Whether the entries that had expired a moment ago are removed, as far as this process can see to that. */
@@ -74,7 +64,11 @@ final class Expiry {
 
     /** Schedules a removal, because an entry may expire after this time. */
     void later(Duration time) {
-        Duration delay = time.compareTo(PRECISION) < 0 ? PRECISION : time;
+        if (hasTimers) {
+            return;
+        }
+        Duration overdue = time.plus(GRACE);
+        Duration delay = overdue.compareTo(PRECISION) < 0 ? PRECISION : overdue;
         Long at = link.nanoTime() + delay.toNanos();
         synchronized (this) {
             if (dueAt != null && dueAt - at <= 0) {
@@ -85,6 +79,16 @@ final class Expiry {
         link.schedule(delay, () -> due(at));
     }
 
+    private CompletableFuture<Void> unlessByTimers() {
+        return coordination
+                .query(Messages.queryLifetimes())
+                .exceptionally(failure -> Bytes.EMPTY) // the oldest servers do not know the query
+                .thenCompose(answer -> {
+                    hasTimers = answer.length() > Long.BYTES;
+                    return hasTimers ? CompletableFuture.completedFuture(null) : now();
+                });
+    }
+
     private void due(Long at) {
         synchronized (this) {
             if (!at.equals(dueAt)) {
@@ -93,7 +97,7 @@ final class Expiry {
             dueAt = null;
         }
         if (!coordination.isClosed() && !(link.isReadOnly() && isUpToDate())) {
-            var unused = now().whenComplete((done, failure) -> {
+            var unused = unlessByTimers().whenComplete((done, failure) -> {
                 if (failure != null) {
                     later(AFTER_FAILURE);
                 }

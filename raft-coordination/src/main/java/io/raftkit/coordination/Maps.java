@@ -1,6 +1,7 @@
 package io.raftkit.coordination;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.snapshot.PersistentMap;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import java.io.DataInputStream;
@@ -8,11 +9,15 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** All maps, in one immutable map. A command first removes the entries that have expired by its time. */
 record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
     static final Maps EMPTY = new Maps(PersistentMap.empty(), PersistentMap.empty());
+
+    /** Values that expire within such a step share one entry of the log. */
+    private static final long TIMER_STEP_MILLIS = 100;
 
     record Key(String map, String name) implements Comparable<Key> {
         private static final Comparator<Key> ORDER =
@@ -62,6 +67,25 @@ record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
             context.publish(Messages.changed(next.getKey().key, null));
         }
         return left;
+    }
+
+    Optional<TimedCommand<Bytes>> nextTimer() {
+        if (due.size() == 0) {
+            return Optional.empty();
+        }
+        long at = due.iterator().next().getKey().at;
+        long roundedUp = Math.max(at, at + Math.floorMod(-at, TIMER_STEP_MILLIS)); // the sum may overflow
+        return Optional.of(new TimedCommand<>(roundedUp, Messages.expire()));
+    }
+
+    /** The answer to {@link Messages#queryLifetimes}. */
+    Bytes lifetimes(boolean haveTimers) {
+        return Messages.write(target -> {
+            target.writeLong(due.size());
+            if (haveTimers) {
+                target.writeBoolean(true);
+            }
+        });
     }
 
     /** Milliseconds until the next entry expires; 0 if none will. */

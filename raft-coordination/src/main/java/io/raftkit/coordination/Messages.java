@@ -6,7 +6,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -184,9 +183,12 @@ final class Messages {
         });
     }
 
-    /** Asks for the number of values that have a lifetime, in all maps. */
+    /**
+     * Asks for the number of values that have a lifetime. A byte follows if leaders remove them by timers;
+     * earlier releases ignore the byte that asks for it.
+     */
     static Bytes queryLifetimes() {
-        return encode(QUERY_LIFETIMES, target -> {});
+        return encode(QUERY_LIFETIMES, target -> target.writeBoolean(true));
     }
 
     static Bytes queryHolder(String name) {
@@ -214,20 +216,6 @@ final class Messages {
                 Maps.write(value, target);
             }
         });
-    }
-
-    /** Whether an event is that of a new value with a lifetime. */
-    static boolean setsLifetime(Bytes event) {
-        try (DataInputStream source = read(event)) {
-            if (source.readByte() != CHANGED) {
-                return false;
-            }
-            source.skipNBytes(source.readUnsignedShort()); // the map
-            source.skipNBytes(source.readUnsignedShort()); // the key
-            return source.readBoolean() && source.readLong() > 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static void writeKey(DataOutputStream target, Maps.Key key) throws IOException {

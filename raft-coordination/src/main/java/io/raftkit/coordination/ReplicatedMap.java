@@ -25,9 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lifetime belongs to a value: a change without one, also by {@code replace}, makes the key permanent.
  *
- * <p>The time of the log decides when a value expires, and advances only with commands. The servers of {@code
- * Coordination.start} and the users of the map send one when a value is due. A client that may only read cannot, so
- * without any of those it sees the value until the next change of a lock, counter or map.
+ * <p>The time of the log decides when a value expires. The Raft leader then removes it, also if its writer is gone.
  *
  * @param <V> the type of the values; keys are strings
  */

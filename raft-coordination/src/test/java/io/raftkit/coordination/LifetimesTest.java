@@ -3,6 +3,9 @@ package io.raftkit.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.RaftNode;
+import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.typed.Codec;
 import java.time.Duration;
@@ -10,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Values of maps that expire. */
 class LifetimesTest {
@@ -77,19 +78,50 @@ class LifetimesTest {
         assertThat(seen).containsExactly("x=1", "x=");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void serverRemovesAValueWhoseWriterIsGone(boolean startsBeforeTheWriter) {
-        Expiry ofServer = Coordination.on(follower.node()).expiry();
-        if (startsBeforeTheWriter) {
-            ofServer.watchAllMaps();
-            machines.pass(Duration.ofSeconds(3));
+    @Test
+    void valuesExpireByOneEntryOfTheLeaderAndNoneOfTheirUsers() {
+        List<String> seen = new ArrayList<>();
+        atFollower.listen((key, value) -> seen.add(key + "=" + value.orElse("")));
+        machines.get(map.putAsync("x", "1", Duration.ofMillis(200)));
+        machines.get(writer.closeAsync());
+        machines.pass(Duration.ofMillis(20));
+        long before = follower.node().status().lastIndex();
+
+        machines.pass(Duration.ofMillis(400));
+        assertThat(seen).containsExactly("x=1", "x=");
+        machines.pass(LIFETIME);
+        assertThat(follower.node().status().lastIndex()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void writerRemovesItsValueWhereLeadersHaveNoTimers() {
+        CoordinationState state = new CoordinationState();
+        try (VirtualCluster cluster = new VirtualCluster()) {
+            RaftNode node = cluster.start(
+                    "a",
+                    builder -> builder.members("a=memory:a").stateMachine(new Text() {
+                        @Override
+                        public Bytes apply(ApplyContext context, Bytes command) {
+                            return state.apply(context, command);
+                        }
+
+                        @Override
+                        public Bytes query(Bytes query) {
+                            return state.query(query);
+                        }
+                    }));
+            cluster.get(Coordination.on(node).map("m", Codec.TEXT).putAsync("x", "1", LIFETIME));
+
+            cluster.pass(LIFETIME.plusSeconds(1));
+
+            assertThat(state.query(Messages.queryValue(new Maps.Key("m", "x")))).isEqualTo(Bytes.EMPTY);
         }
+    }
+
+    @Test
+    void serverRemovesAValueWhoseWriterIsGone() {
         machines.get(map.putAsync("x", "1", LIFETIME));
         machines.get(writer.closeAsync());
-        if (!startsBeforeTheWriter) {
-            ofServer.watchAllMaps();
-        }
         Bytes query = Messages.queryValue(new Maps.Key("m", "x"));
         machines.pass(LIFETIME.minusSeconds(3));
         assertThat(follower.state().query(query)).isNotEqualTo(Bytes.EMPTY);
