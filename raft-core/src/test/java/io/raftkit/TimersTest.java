@@ -8,6 +8,7 @@ import io.raftkit.fixtures.Alarms;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
@@ -37,6 +38,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The ready leader and its timers. */
 class TimersTest {
     private static final List<String> IDS = List.of("a", "b", "c");
+    private static final List<Endpoint> MEMBERS =
+            IDS.stream().map(VirtualCluster::endpoint).toList();
 
     @AutoClose
     private final VirtualCluster cluster = new VirtualCluster();
@@ -51,12 +54,7 @@ class TimersTest {
         for (String id : IDS) {
             Alarms state = machines.get();
             states.put(id, state);
-            cluster.start(
-                    id,
-                    node -> settings.apply(
-                            node.members(
-                                    IDS.stream().map(VirtualCluster::endpoint).toList()),
-                            state));
+            cluster.start(id, node -> settings.apply(node.members(MEMBERS), state));
         }
         cluster.pass(ofSeconds(4));
     }
@@ -211,7 +209,8 @@ class TimersTest {
         assertThat(delays()).isEmpty();
 
         cluster.stop("c");
-        cluster.start("c", node -> node.stateMachine(machines.get()).applicationVersion(2));
+        cluster.start(
+                "c", node -> node.members(MEMBERS).stateMachine(machines.get()).applicationVersion(2));
         cluster.pass(ofSeconds(5));
         assertThat(delays()).hasSize(1);
         assertThat(risks(cluster.leader())).isEmpty();

@@ -15,6 +15,7 @@ import io.raftkit.StateMachines;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.spring.Applications.Plain;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.server.RaftServer;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.Codec;
@@ -26,6 +27,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +87,12 @@ class BeansIT {
             return text;
         }
 
+        /** Answers a question. */
+        @Override
+        public Optional<TimedCommand<String>> nextTimer() {
+            return text.endsWith("?") ? Optional.of(new TimedCommand<>(0, "!")) : Optional.empty();
+        }
+
         @Override
         public String query(String query) {
             return text;
@@ -116,6 +124,15 @@ class BeansIT {
         var second = applications.start(Host.class, properties);
         assertThat(note(second, "b")).isEqualTo("b");
         assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void timersOfTheBeanFire() {
+        var context = applications.start(Host.class, "in-memory=true");
+
+        note(context, "a?");
+
+        await(() -> context.getBean(Service.class).notes().query("").join().equals("a?!"));
     }
 
     @Test

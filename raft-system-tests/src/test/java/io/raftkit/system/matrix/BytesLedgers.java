@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -10,6 +11,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
+import java.util.Optional;
 import org.mapdb.Serializer;
 
 /** The {@link Ledger} as state machines whose commands are bytes. */
@@ -41,6 +43,11 @@ final class BytesLedgers {
         @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
+        }
+
+        @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return ledger.nextTimer().map(timer -> timer.map(BytesLedgers::encode));
         }
 
         @Override
@@ -82,6 +89,11 @@ final class BytesLedgers {
         @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
+        }
+
+        @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return ledger.nextTimer().map(timer -> timer.map(BytesLedgers::encode));
         }
 
         @Override

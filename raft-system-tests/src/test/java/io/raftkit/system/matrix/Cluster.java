@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -63,6 +64,7 @@ final class Cluster implements AutoCloseable {
     private final Map<Host, Running> running = new LinkedHashMap<>();
     private final Queue<NodeId> installedSnapshots = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> failed = new CompletableFuture<>();
+    private final Map<NodeId, Long> readyTerms = new ConcurrentHashMap<>();
     private final Cell cell;
 
     Cluster(Cell cell) {
@@ -108,7 +110,13 @@ final class Cluster implements AutoCloseable {
     }
 
     private NodeListener listener(Host host) {
+        readyTerms.remove(host.endpoint.id());
         return new NodeListener() {
+            @Override
+            public void leaderReady(long term) {
+                readyTerms.put(host.endpoint.id(), term);
+            }
+
             @Override
             public void snapshotInstalled(Snapshot snapshot) {
                 installedSnapshots.add(host.endpoint.id());
@@ -202,6 +210,12 @@ final class Cluster implements AutoCloseable {
                                 && nodes().stream()
                                         .allMatch(other ->
                                                 node.status().configuration().isVoter(other.id()))));
+        await(
+                "the event of a ready leader",
+                () -> nodes().stream()
+                        .map(RaftNode::status)
+                        .anyMatch(status ->
+                                status.isLeader() && readyTerms.getOrDefault(status.id(), 0L) == status.term()));
     }
 
     /** Waits for an answer. A {@link RaftException} is thrown as it is. */

@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.BufferedInputStream;
@@ -10,11 +11,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * The application of all cells: accounts in a map, which is on the heap or on disk. It publishes events, and keeps a
- * count for each session until that ends.
+ * count for each session until that ends. A timer books the deposits a little later.
  */
 final class Ledger {
     /** The query for the entries that a {@link Model} predicts. */
@@ -28,6 +30,16 @@ final class Ledger {
 
     /** Counts all sessions that have ended. No model knows it, because a retry may open a spare session. */
     private static final String NOTIFIED = "notified";
+
+    /** The time at which the timer is due; absent if all deposits are booked. */
+    static final String DUE = "due";
+
+    static final String BOOKED = "booked";
+
+    /** A deposit to this account is booked so late that all nodes can be stopped before. */
+    static final String SLOW = "slow";
+
+    private static final Deposit BOOKING = new Deposit(-1, BOOKED, 0);
 
     /**
      * The only command.
@@ -44,15 +56,31 @@ final class Ledger {
 
     /** Returns the new balance. */
     String deposit(ApplyContext context, Deposit deposit) {
+        if (deposit.equals(BOOKING)) {
+            return book(context.timestamp());
+        }
         if (context.session() != 0) {
             entries.merge(SESSION + context.session(), 1L, Long::sum);
         } else if (deposit.serial() <= entries.getOrDefault("deposits", 0L)) {
             return String.valueOf(entries.get(deposit.account()));
         }
         entries.merge("deposits", 1L, Long::sum);
+        entries.put(DUE, context.timestamp() + (deposit.account().equals(SLOW) ? 400 : 1));
         long balance = entries.merge(deposit.account(), deposit.amount(), Long::sum);
         context.publish(Bytes.utf8(deposit.account() + "=" + balance));
         return String.valueOf(balance);
+    }
+
+    private String book(long now) {
+        if (nextTimer().filter(timer -> timer.dueAt() <= now).isPresent()) {
+            entries.remove(DUE);
+            entries.put(BOOKED, entries.getOrDefault("deposits", 0L));
+        }
+        return BOOKED;
+    }
+
+    Optional<TimedCommand<Deposit>> nextTimer() {
+        return Optional.ofNullable(entries.get(DUE)).map(at -> new TimedCommand<>(at, BOOKING));
     }
 
     void sessionEnded(long session) {

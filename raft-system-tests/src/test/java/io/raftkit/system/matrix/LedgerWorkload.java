@@ -34,13 +34,22 @@ final class LedgerWorkload implements Workload {
 
     @Override
     public void write(RaftAccess all) {
+        deposit(all, DEPOSITS, false);
+    }
+
+    @Override
+    public void setTimer(RaftAccess all) {
+        deposit(all, 1, true);
+    }
+
+    private void deposit(RaftAccess all, int count, boolean isSlow) {
         RaftAccess access = machine.apply(all);
         int installed = cluster.installedSnapshots();
         long before = read(access, Ledger.PREDICTED).index();
         List<String> events = new ArrayList<>();
         try (Commands.Teller teller = hasSession ? inSession(access) : withoutSession((RaftNode) all)) {
-            for (int i = 0; i < DEPOSITS; i++) {
-                Model.Step step = model.next(hasSession);
+            for (int i = 0; i < count; i++) {
+                Model.Step step = model.next(hasSession, isSlow);
                 assertThat(cluster.get(teller.deposits().apply(step.deposit())))
                         .as("the answer to %s", step.deposit())
                         .isEqualTo(step.answer());
@@ -83,6 +92,7 @@ final class LedgerWorkload implements Workload {
         List<RaftAccess> replicas = new ArrayList<>();
         for (RaftNode node : cluster.nodes()) {
             RaftAccess replica = machine.apply(node);
+            cluster.await("the timer", () -> !state(replica).contains(Ledger.DUE));
             assertThat(state(replica)).as("the state at %s", node.id()).isEqualTo(model.state());
             replicas.add(replica);
         }

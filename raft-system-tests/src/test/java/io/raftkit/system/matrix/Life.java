@@ -117,6 +117,7 @@ final class Life implements AutoCloseable {
     }
 
     private void restartAll() {
+        cell.wayIn().use(cluster.nodes(), access -> workloads.forEach(workload -> workload.setTimer(access)));
         cluster.stopAll();
         founders.forEach(host -> startFounder(host, Sharing.UPGRADED));
         cluster.awaitVoters();

@@ -11,12 +11,13 @@ final class Model {
     record Step(Ledger.Deposit deposit, String answer, String event) {}
 
     /** The next deposit. One that is made in a session counts as if that had ended. */
-    Step next(boolean isInSession) {
+    Step next(boolean isInSession, boolean isSlow) {
         long serial = entries.merge("deposits", 1L, Long::sum);
         if (isInSession) {
             entries.merge("deposits of ended sessions", 1L, Long::sum);
         }
-        String account = "account " + serial % 5;
+        entries.put(Ledger.BOOKED, serial);
+        String account = isSlow ? Ledger.SLOW : "account " + serial % 5;
         long balance = entries.merge(account, serial * serial, Long::sum);
         return new Step(
                 new Ledger.Deposit(serial, account, serial * serial), String.valueOf(balance), account + "=" + balance);

@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.storage.rocksdb.ColumnFamily;
@@ -10,6 +11,7 @@ import io.raftkit.storage.rocksdb.RocksDbTypedStateMachine;
 import java.util.AbstractMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +88,11 @@ final class RocksLedgers {
         }
 
         @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return ledger.nextTimer().map(timer -> timer.map(BytesLedgers::encode));
+        }
+
+        @Override
         public boolean isCommitDue() {
             return isCommitDue;
         }
@@ -124,6 +131,11 @@ final class RocksLedgers {
         @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
+        }
+
+        @Override
+        public Optional<TimedCommand<Ledger.Deposit>> nextTimer() {
+            return ledger.nextTimer();
         }
 
         @Override

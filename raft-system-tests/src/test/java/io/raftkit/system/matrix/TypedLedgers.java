@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -14,6 +15,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashMap;
+import java.util.Optional;
 import org.mapdb.Serializer;
 
 /** The {@link Ledger} as state machines whose commands are records. */
@@ -39,6 +41,11 @@ final class TypedLedgers {
         @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
+        }
+
+        @Override
+        public Optional<TimedCommand<Ledger.Deposit>> nextTimer() {
+            return ledger.nextTimer();
         }
 
         @Override
@@ -79,6 +86,11 @@ final class TypedLedgers {
         @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
+        }
+
+        @Override
+        public Optional<TimedCommand<Ledger.Deposit>> nextTimer() {
+            return ledger.nextTimer();
         }
 
         @Override
