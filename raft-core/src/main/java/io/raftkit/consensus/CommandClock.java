@@ -27,6 +27,9 @@ final class CommandClock {
     /** The monotonic clock at the last reading. */
     private long readAt;
 
+    /** Added to each reading of the wall clock; 0 except in tests. */
+    private long skipped;
+
     void read(ClockReading now) {
         long passed = now.nanos() - readAt;
         readAt = now.nanos();
@@ -34,13 +37,19 @@ final class CommandClock {
             return;
         }
         boolean isFirst = wallClock == 0;
-        wallClock = now.wallClockMillis() * NANOS_PER_MILLI;
+        wallClock = now.wallClockMillis() * NANOS_PER_MILLI + skipped;
         if (isFirst) {
             ceiling = Math.max(ceiling, wallClock);
         } else {
             floor += passed - passed / 10;
             ceiling += Math.max(passed, Math.min(2 * passed, wallClock - ceiling));
         }
+    }
+
+    /** From the next reading on, runs so far ahead of the wall clock. */
+    void skipTo(long millis) {
+        ceiling += millis * NANOS_PER_MILLI - skipped;
+        skipped = millis * NANOS_PER_MILLI;
     }
 
     /** Notes a timestamp in the log. */
@@ -56,6 +65,7 @@ final class CommandClock {
         later.wallClock = wallClock;
         later.ceiling = ceiling;
         later.floor = floor;
+        later.skipped = skipped;
         later.readAt = Math.min(readAt, now.nanos());
         later.read(now);
         return later.millis();

@@ -302,6 +302,11 @@ public final class RaftCore {
         return server.commandClock.millisAt(now);
     }
 
+    /** For the testkit: lets the time of the log run so many milliseconds ahead of the wall clock. */
+    public void skipTimeTo(long millis) {
+        server.commandClock.skipTo(millis);
+    }
+
     /** Whether a write to the log is not durable yet. */
     public boolean isWriting() {
         return server.outbox.hasPendingWrites();

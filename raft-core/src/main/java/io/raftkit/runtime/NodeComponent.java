@@ -23,6 +23,7 @@ import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.timer.LeaderTimers;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,8 @@ interface NodeComponent extends StartedNode {
     ClientAddresses clientAddresses();
 
     Applier applier();
+
+    LeaderTimers timers();
 
     FirstState firstState();
 

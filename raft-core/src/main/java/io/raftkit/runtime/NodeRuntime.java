@@ -161,8 +161,8 @@ public final class NodeRuntime implements AutoCloseable {
 
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
-            NodeComponent wired =
-                    DaggerNodeComponent.factory().create(ports, early, settings, loops, log, owner, trust, requests, core);
+            NodeComponent wired = DaggerNodeComponent.factory()
+                    .create(ports, early, settings, loops, log, owner, trust, requests, core);
             wired.shapeCheck().run(start, wired.status().configuration());
             wired.versionDeclarer().start();
             early.lifecycle().onFailure(cause -> failed(wired, cause));
@@ -172,6 +172,9 @@ public final class NodeRuntime implements AutoCloseable {
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
             noteFirstState(wired, position, log, beginning);
             wired.damageWatch().start(start);
+            if (ports.loops() instanceof SkippingLoops skipping) {
+                skipping.connect(wired.timers()::skipTo);
+            }
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();

@@ -89,6 +89,20 @@ public final class LeaderTimers {
         }
     }
 
+    /** See {@code SkippingLoops}. From any thread. */
+    public CompletableFuture<?> skipTo(long millis) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    core.skipTimeTo(millis);
+                    if (hasHadTimers) {
+                        loops.apply()
+                                .execute(lifecycle.guard(
+                                        () -> schedule(loops.apply().nanoTime())));
+                    }
+                },
+                loops.raft()::execute);
+    }
+
     /** The state must not be asked until the next call of {@link #applied}. */
     public void suspend() {
         isSuspended = true;
@@ -122,9 +136,12 @@ public final class LeaderTimers {
 
     /** Does nothing if an earlier check is pending, because each check schedules the next one. */
     private void checkAt(long at) {
-        if (checks.floor(at) != null) {
-            return;
+        if (checks.floor(at) == null) {
+            schedule(at);
         }
+    }
+
+    private void schedule(long at) {
         checks.add(at);
         EventLoop raft = loops.raft();
         raft.schedule(at - loops.apply().nanoTime(), lifecycle.guard(() -> {

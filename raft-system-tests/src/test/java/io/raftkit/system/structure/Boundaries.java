@@ -109,6 +109,7 @@ public final class Boundaries {
             Map.entry(
                     "raft-testkit",
                     Set.of(
+                            "runtime.SkippingLoops",
                             "consensus.CommandStamp",
                             "consensus.Effect",
                             "consensus.Input",

@@ -6,6 +6,7 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
+import io.raftkit.testkit.simulation.environment.SkippedTime;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -16,4 +17,5 @@ record NodeRecipe<S>(
         PerNode<? extends LogStore> logs,
         PerNode<? extends SnapshotStore> snapshots,
         PerNode<? extends Transport> transports,
-        BiConsumer<NodeId, RaftNodeBuilder> settings) {}
+        BiConsumer<NodeId, RaftNodeBuilder> settings,
+        SkippedTime time) {}

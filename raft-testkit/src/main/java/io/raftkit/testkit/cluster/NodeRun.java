@@ -3,15 +3,19 @@ package io.raftkit.testkit.cluster;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.model.NodeId;
+import io.raftkit.runtime.SkippingLoops;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
+import io.raftkit.testkit.simulation.environment.SkippedTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 
 /** A node from one start to its end, with the parts that were created for that start. */
 record NodeRun<S>(RaftNode node, S stateMachine, CuttableTransport transport) {
@@ -25,7 +29,7 @@ record NodeRun<S>(RaftNode node, S stateMachine, CuttableTransport transport) {
                     .snapshots(create(id, "snapshot store", recipe.snapshots(), opened));
             CuttableTransport transport =
                     new CuttableTransport(id, create(id, "transport", recipe.transports(), opened), isolated);
-            recipe.settings().accept(id, builder.transport(transport).loops(new Loops(transport)));
+            recipe.settings().accept(id, builder.transport(transport).loops(new Loops(id, transport, recipe.time())));
             RaftNode node = builder.build();
 
             opened.clear(); // the node owns its stores and its transport from here on
@@ -83,12 +87,21 @@ record NodeRun<S>(RaftNode node, S stateMachine, CuttableTransport transport) {
     }
 
     /** The usual threads. Once the transport is cut, a leader that is closed does not wait for a successor. */
-    private static final class Loops implements EventLoops {
+    private static final class Loops implements SkippingLoops {
         private final EventLoops threads = new ThreadEventLoops();
+        private final NodeId id;
         private final CuttableTransport transport;
+        private final SkippedTime time;
 
-        Loops(CuttableTransport transport) {
+        Loops(NodeId id, CuttableTransport transport, SkippedTime time) {
+            this.id = id;
+            this.time = time;
             this.transport = transport;
+        }
+
+        @Override
+        public void connect(LongFunction<CompletableFuture<?>> skipTo) {
+            time.connect(id, skipTo);
         }
 
         @Override

@@ -6,6 +6,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.testkit.simulation.environment.SkippedTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
@@ -59,10 +61,12 @@ public final class TestCluster<S> implements AutoCloseable {
     private final Map<NodeId, TestNode<S>> nodes = new LinkedHashMap<>();
     private final Set<NodeId> isolated = ConcurrentHashMap.newKeySet();
     private final Duration waitLimit;
+    private final SkippedTime skipped;
     private volatile boolean isClosed;
 
     TestCluster(List<Endpoint> members, NodeRecipe<S> recipe, Duration waitLimit) {
         this.waitLimit = waitLimit;
+        this.skipped = recipe.time();
         members.forEach(member -> nodes.put(member.id(), new TestNode<>(member.id(), members, recipe, isolated)));
     }
 
@@ -217,6 +221,27 @@ public final class TestCluster<S> implements AutoCloseable {
     public void heal() {
         requireOpen();
         isolated.clear();
+    }
+
+    /**
+     * Moves the time of the log ahead at once, also for nodes that start later. Timers that become due fire soon
+     * afterwards: {@link #await} their effect. Sessions and elections do not notice it, because they count real time.
+     *
+     * @param time up to 100 years in all
+     */
+    public void pass(Duration time) {
+        List<RaftNode> running = nodes();
+        Map<NodeId, CompletableFuture<?>> confirmations = skipped.skip(time);
+        for (RaftNode node : running) {
+            CompletableFuture<?> confirmed = confirmations.get(node.id());
+            if (confirmed == null) {
+                throw new IllegalStateException(
+                        "configure(..) has replaced the loops of " + node.id() + ", so its time cannot be moved");
+            }
+            await(
+                    "the time to pass at " + node.id(),
+                    () -> confirmed.isDone() || !node.health().isLive());
+        }
     }
 
     /**

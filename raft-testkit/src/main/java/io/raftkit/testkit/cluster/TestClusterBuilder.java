@@ -12,6 +12,7 @@ import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
 import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.testkit.simulation.environment.SkippedTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +134,8 @@ public final class TestClusterBuilder<S> {
                 logs == null ? onePerNode(MemoryLogStore::new) : logs,
                 snapshots == null ? onePerNode(inMemory) : snapshots,
                 transports == null ? (PerNode<Transport>) network::transport : transports,
-                configured(config).andThen(settings));
+                configured(config).andThen(settings),
+                new SkippedTime());
         return new TestCluster<>(members, recipe, waitLimit).startAll();
     }
 

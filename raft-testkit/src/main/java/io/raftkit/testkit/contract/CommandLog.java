@@ -2,6 +2,7 @@ package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import java.util.ArrayList;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seed the seed, for failure messages
  * @param entries their indexes increase, with gaps for other kinds of entries; terms and timestamps never decrease.
- *     Most commands belong to one of a few sessions, which end from time to time
+ *     Most commands belong to one of a few sessions, which end from time to time. Now and then, up to nine
+ *     hours pass
  * @param queries the queries that make the state visible
  */
 record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
@@ -30,12 +32,36 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
      * @param ended the end of a session in an entry before the command; null if there is none
      */
     record Entry(@Nullable ApplyContext ended, ApplyContext context, Bytes command) {
+        /** An entry without a session gives way to a timer that is due. */
+        Bytes commandFor(StateMachine machine) {
+            return context.session() != 0
+                    ? command
+                    : machine.nextTimer()
+                            .filter(timer -> timer.dueAt() <= context.timestamp())
+                            .map(TimedCommand::command)
+                            .orElse(command);
+        }
+
+        /** An entry after this one, without a session, and not before this time. */
+        Entry then(long timestamp, Bytes other) {
+            return new Entry(
+                    null,
+                    new ApplyContext(
+                            context.index() + 1,
+                            context.term(),
+                            Math.max(context.timestamp(), timestamp),
+                            0,
+                            context.applicationVersion(),
+                            context.publisher()),
+                    other);
+        }
+
         /** Ends the session, if any, and applies the command. */
         Bytes applyTo(StateMachine machine, Consumer<Bytes> publisher) {
             if (ended != null) {
                 machine.sessionEnded(with(ended, publisher, ended.checked()), ended.session());
             }
-            return machine.apply(with(context, publisher, context.checked()), command);
+            return machine.apply(with(context, publisher, context.checked()), commandFor(machine));
         }
 
         /** This entry as one whose command has passed {@link StateMachine#check}. */
@@ -78,6 +104,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
         private final Function<RandomGenerator, Bytes> queries;
         private final SplittableRandom random;
         private final SplittableRandom clients;
+        private final SplittableRandom pauses;
         private final long[] sessions = new long[SESSIONS + 1]; // the first stays 0: no session
         private ApplyContext last = new ApplyContext(1, 1, THE_YEAR_2001);
 
@@ -92,6 +119,7 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
             this.queries = queries;
             this.random = new SplittableRandom(seed);
             this.clients = new SplittableRandom(~seed);
+            this.pauses = new SplittableRandom(seed).split();
         }
 
         /** The next {@code length} commands, of which the first {@code unversioned} have application version 0. */
@@ -110,28 +138,29 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
                     last = following(last, 0);
                     sessions[client] = last.index(); // the entry that opens it
                 }
-                last = CommandLog.next(last, random, sessions[client], i < unversioned ? 0 : applicationVersion);
+                last = advance(sessions[client], i < unversioned ? 0 : applicationVersion);
                 entries.add(new Entry(ended, last, commands.apply(random)));
                 asked.add(queries.apply(random));
             }
             return new CommandLog(seed, entries, asked);
+        }
+
+        private ApplyContext advance(long session, int version) {
+            boolean elected = random.nextInt(16) == 0;
+            long pause = pauses.nextInt(8) == 0 ? 1000L << pauses.nextInt(16) : 0;
+            return new ApplyContext(
+                    last.index() + (elected ? 2 : 1),
+                    last.term() + (elected ? 1 : 0),
+                    last.timestamp() + random.nextInt(4) * (long) random.nextInt(1000) + pause,
+                    session,
+                    version,
+                    last.publisher());
         }
     }
 
     private static ApplyContext following(ApplyContext last, long session) {
         return new ApplyContext(
                 last.index() + 1, last.term(), last.timestamp(), session, last.applicationVersion(), last.publisher());
-    }
-
-    private static ApplyContext next(ApplyContext last, RandomGenerator random, long session, int applicationVersion) {
-        boolean elected = random.nextInt(16) == 0;
-        return new ApplyContext(
-                last.index() + (elected ? 2 : 1),
-                last.term() + (elected ? 1 : 0),
-                last.timestamp() + random.nextInt(4) * (long) random.nextInt(1000),
-                session,
-                applicationVersion,
-                last.publisher());
     }
 
     int length() {

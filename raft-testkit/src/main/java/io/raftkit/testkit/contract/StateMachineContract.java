@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The tests compare states by the results of queries, and by the results and events of further commands. So the
  * queries should show as much of the state as possible, and the commands should affect each other: use few keys and
- * small numbers. Commands come with and without sessions, and sessions end.
+ * small numbers. Commands come with and without sessions, and sessions end. Hours pass between some of them, and
+ * timers fire.
  *
  * <p>A failure message begins with the guarantee that was violated, followed by the seed of the commands. The same seed
  * gives the same commands.
@@ -177,6 +178,18 @@ public abstract class StateMachineContract extends RunnerCheck {
             }
             checkSameState(SAME_EFFECT, log, same, later);
         });
+    }
+
+    /** Override this with an empty method if the captures of your store record when they were changed. */
+    @Test
+    protected void theStateHoldsNoTimeOfTheSystemClock() {
+        TimeChecks.checkNoSystemTime(draw(1), this::machine);
+    }
+
+    /** Override this with an empty method if queries also show commands that had no effect. */
+    @Test
+    protected void aTimerTakesEffectWhenItIsDueAndOnlyOnce() {
+        forEachLog(log -> TimeChecks.checkTimers(log, machine()));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.raftkit.testkit.contract;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,6 +10,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 /** A state machine under test. Keeps a copy of every result, to detect results that change afterwards. */
@@ -34,15 +36,16 @@ final class StateMachineUnderTest {
     List<Bytes> apply(List<CommandLog.Entry> entries) {
         List<Bytes> results = new ArrayList<>();
         for (CommandLog.Entry entry : entries) {
+            Bytes command = entry.commandFor(machine);
             try {
                 List<Bytes> events = new ArrayList<>();
-                Bytes result = entry.applyTo(machine, event -> events.add(watched(entry.command(), event)));
-                results.add(withEvents(watched(entry.command(), result), events));
-                comparedParts.add(comparedPart(entry.command(), result));
+                Bytes result = entry.applyTo(machine, event -> events.add(watched(command, event)));
+                results.add(withEvents(watched(command, result), events));
+                comparedParts.add(comparedPart(command, result));
             } catch (RuntimeException e) {
                 throw RESULTS.violated(
                         (entry.ended() == null ? "apply" : "sessionEnded or apply") + " throws for the command "
-                                + Guarantee.shown(entry.command()) + ", which would stop the node",
+                                + Guarantee.shown(command) + ", which would stop the node",
                         e);
             }
         }
@@ -86,7 +89,11 @@ final class StateMachineUnderTest {
         return Bytes.wrap(all.toByteArray());
     }
 
-    /** Runs queries and returns their results; a query that throws returns the name of its exception. */
+    Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer();
+    }
+
+    /** The results of queries, and the next timer. A query that throws returns the name of its exception. */
     List<Bytes> ask(List<Bytes> queries) {
         List<Bytes> answers = new ArrayList<>();
         for (Bytes query : queries) {
@@ -96,6 +103,9 @@ final class StateMachineUnderTest {
                 answers.add(Bytes.utf8("throws " + e.getClass().getName()));
             }
         }
+        answers.add(Bytes.utf8(nextTimer()
+                .map(timer -> "a timer at " + timer.dueAt() + " for " + Guarantee.shown(timer.command()))
+                .orElse("no timer")));
         return answers;
     }
 

@@ -12,6 +12,7 @@ import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SimulationFailure;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
+import io.raftkit.testkit.simulation.environment.SkippedTime;
 import io.raftkit.testkit.simulation.minimiser.Minimiser;
 import io.raftkit.testkit.simulation.minimiser.Reduction;
 import io.raftkit.testkit.simulation.observation.Observer;
@@ -56,6 +57,7 @@ public final class Simulation {
     private UnaryOperator<String> replay;
     private @Nullable Consumer<Happening> listener;
     private Consumer<String> progress = line -> {};
+    private Duration passing = Duration.ZERO;
     private @Nullable Path page;
     private @Nullable Path reports;
     private @Nullable HistoryExpectation expectation;
@@ -237,6 +239,15 @@ public final class Simulation {
         return plan(plan -> plan.until(duration.toNanos()));
     }
 
+    /**
+     * Moves the time of the log ahead by so much more while faults occur, in 50 steps, so that long deadlines come. The
+     * run takes no longer. Default zero; at most 100 years.
+     */
+    public Simulation passing(Duration time) {
+        passing = SkippedTime.checked(time);
+        return this;
+    }
+
     /** Sets which faults occur; the default is {@link FaultProfile#SWARM}. */
     public Simulation faults(FaultProfile profile) {
         return plan(profile::applyTo);
@@ -317,9 +328,11 @@ public final class Simulation {
 
     private SimulationRun prepare(Reduction kept, @Nullable HistoryExpectation expected) {
         SplittableRandom random = new SplittableRandom(seed);
-        RunPlan plan = kept.applyTo(planChange.apply(RunPlan.draw(random.split())));
+        RunPlan whole = planChange.apply(RunPlan.draw(random.split()));
+        RunPlan plan = kept.applyTo(whole);
         SimulatedCluster cluster = new SimulatedCluster(
                 seed, plan.settings(), systemUnderTest, kept.schedule(), replay.apply(kept.toString()), random.split());
+        cluster.skipTime(passing, whole.durationNanos());
         boolean onlyRecords = expected != null && expected.model() == null;
         return new SimulationRun(cluster, onlyRecords ? plan.withoutBursts() : plan, random, expected);
     }

@@ -119,7 +119,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
                 .log(cluster.systemUnderTest().logs().apply(log))
                 .snapshots(snapshots)
                 .transport(cluster.network().transport(node.id(), this, view, cluster.observers()))
-                .loops(loops)
+                .loops(loops.following(cluster.skipped, node.id()))
                 .linger(Math.floorMod(cluster.seed() + 1, SEEDS_PER_LINGER) == 0 ? LINGER : Duration.ZERO)
                 .random(random.split())
                 .listener(this)

@@ -6,6 +6,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.testkit.simulation.environment.Machine;
 import io.raftkit.testkit.simulation.environment.Machines;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
+import io.raftkit.testkit.simulation.environment.SkippedTime;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
 import io.raftkit.testkit.simulation.observation.FaultKind;
@@ -17,6 +18,7 @@ import io.raftkit.testkit.simulation.observation.Trace;
 import io.raftkit.testkit.simulation.observation.Violation;
 import io.raftkit.testkit.simulation.oracle.Oracles;
 import io.raftkit.testkit.simulation.oracle.Reporter;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes, network, disks and clocks of a simulation, and the oracles that check them. */
 public final class SimulatedCluster implements Machines {
+    final SkippedTime skipped = new SkippedTime();
+
     private final long seed;
     private final SystemUnderTest systemUnderTest;
     private final FaultSchedule schedule;
@@ -104,6 +108,14 @@ public final class SimulatedCluster implements Machines {
     @Override
     public VirtualTime time() {
         return time;
+    }
+
+    /** Moves the time of the log ahead by {@code total}, in equal steps until this virtual time. */
+    public void skipTime(Duration total, long until) {
+        int steps = total.isZero() ? 0 : 50;
+        for (int i = 1; i <= steps; i++) {
+            time.schedule(until / steps * i, VirtualTime.Owner.SIMULATION, () -> skipped.skip(total.dividedBy(steps)));
+        }
     }
 
     public Trace trace() {

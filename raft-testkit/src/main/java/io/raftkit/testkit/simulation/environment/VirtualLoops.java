@@ -1,24 +1,29 @@
 package io.raftkit.testkit.simulation.environment;
 
+import io.raftkit.model.NodeId;
+import io.raftkit.runtime.SkippingLoops;
 import io.raftkit.spi.EventLoop;
-import io.raftkit.spi.EventLoops;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 
 /**
  * The event loops of one node process. All run on the simulation's thread; each runs its tasks in order, with a small
  * random delay.
  */
-public final class VirtualLoops implements EventLoops {
+public final class VirtualLoops implements SkippingLoops {
     private final VirtualTime time;
     private final VirtualTime.Owner owner;
     private final LocalClock clock;
     private final RandomGenerator random;
     private final long jitterNanos;
     private final List<VirtualLoop> loops = new ArrayList<>();
+    private Consumer<LongFunction<CompletableFuture<?>>> skipping = skipTo -> {};
     private long pauseNanos;
     private int timers;
     private boolean closed;
@@ -35,6 +40,17 @@ public final class VirtualLoops implements EventLoops {
         this.clock = clock;
         this.random = random;
         this.jitterNanos = jitterNanos;
+    }
+
+    /** Lets the node on these loops skip time with its cluster. */
+    public VirtualLoops following(SkippedTime skipped, NodeId id) {
+        skipping = skipTo -> skipped.connect(id, skipTo);
+        return this;
+    }
+
+    @Override
+    public void connect(LongFunction<CompletableFuture<?>> skipTo) {
+        skipping.accept(skipTo);
     }
 
     @Override

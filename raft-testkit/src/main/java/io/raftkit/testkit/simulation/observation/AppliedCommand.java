@@ -8,7 +8,7 @@ import io.raftkit.spi.StateMachine;
  *
  * @param context index, term and timestamp of the command
  * @param previousIndex index of the command that this node applied before; 0 for none
- * @param request number of the client request that proposed the command
+ * @param request number of the client request that proposed the command, or {@link #TIMER}
  * @param position number of commands that the node's state contains, including this one
  * @param digest hash of all commands up to this one and of their results
  * @param command the command as stored in the log
@@ -19,4 +19,7 @@ public record AppliedCommand(
         long request,
         long position,
         long digest,
-        Bytes command) {}
+        Bytes command) {
+    /** In place of the number of a request, for the command of a timer. */
+    public static final long TIMER = -1;
+}

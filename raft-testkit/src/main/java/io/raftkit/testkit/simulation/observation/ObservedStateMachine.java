@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.observation;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateRows;
@@ -12,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
 
@@ -76,6 +78,7 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
         lastIndex = context.index();
         position++;
         digest = Hashing.of(Hashing.of(Hashing.of(digest, command), result), context.index());
+        machine.nextTimer().ifPresent(timer -> digest = Hashing.of(digest, timer.dueAt()));
         observer.applied(view, new AppliedCommand(context, previousIndex, number(command), position, digest, command));
         return numbered(position, result);
     }
@@ -83,6 +86,11 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
     @Override
     public Bytes comparedPart(Bytes command, Bytes result) {
         return numbered(number(result), machine.comparedPart(content(command), content(result)));
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer().map(timer -> timer.map(command -> numbered(AppliedCommand.TIMER, command)));
     }
 
     @Override

@@ -56,7 +56,7 @@ public final class CommittedLog implements Observer {
     }
 
     /** The number of commands that the entries up to {@code index} apply. */
-    long commandsUpTo(long index) {
+    public long commandsUpTo(long index) {
         return index == 0 ? 0 : at(index).commands;
     }
 

@@ -34,6 +34,9 @@ final class Linearizability implements Observer {
     @Override
     public void applied(NodeView node, AppliedCommand applied) {
         long request = applied.request();
+        if (request == AppliedCommand.TIMER) {
+            return;
+        }
         Long known = positions.putIfAbsent(request, applied.position());
         if (known != null && known != applied.position()) {
             throw new Violation(

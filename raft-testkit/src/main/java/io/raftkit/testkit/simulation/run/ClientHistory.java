@@ -14,6 +14,7 @@ import io.raftkit.testkit.simulation.environment.VirtualTime;
 import io.raftkit.testkit.simulation.observation.AppliedCommand;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
 import io.raftkit.testkit.simulation.observation.NodeView;
+import io.raftkit.testkit.simulation.observation.ObservedStateMachine;
 import io.raftkit.testkit.simulation.observation.Observer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientHistory implements Observer {
     private static final long NEVER = Operation.NEVER;
+
+    /** Above the numbers of all requests. */
+    private static final long FIRST_TIMER = 1_000_000_000;
 
     private record OpenRequest(ClientRequest request, Call call, long at) {
         Operation ended(Outcome outcome, @Nullable Object output, long returned) {
@@ -86,7 +90,13 @@ public final class ClientHistory implements Observer {
 
     @Override
     public void applied(NodeView node, AppliedCommand applied) {
-        indices.put(applied.request(), applied.context().index());
+        long index = applied.context().index();
+        if (applied.request() != AppliedCommand.TIMER) {
+            indices.put(applied.request(), index);
+        } else if (indices.put(FIRST_TIMER + index, index) == null) { // no client can have seen its effect before
+            Call call = vocabulary.command(ObservedStateMachine.content(applied.command()));
+            done.add(new Operation(FIRST_TIMER + index, "timer", call, Outcome.UNKNOWN, null, time.now(), NEVER));
+        }
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.raftkit.model.Suffrage;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SimulatedNode;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
+import io.raftkit.testkit.simulation.oracle.CommittedLog;
 import io.raftkit.testkit.simulation.oracle.LastingRisks;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,11 +117,16 @@ final class LivenessPhase {
 
     /** Members that have applied the same entries must give the same answers, even if their results were equal. */
     private void membersAnswerAlike() {
+        CommittedLog log = cluster.oracles().committedLog();
+        long commands = log.commandsUpTo(log.lastIndex());
         for (int i = 0; i < COMPARED_QUERIES; i++) {
             Bytes query = cluster.systemUnderTest().queries().apply(random);
             Bytes expected = null;
             for (SimulatedNode node : intactMembers()) {
                 Bytes answer = answer(node, query);
+                if (log.commandsUpTo(log.lastIndex()) != commands) {
+                    return; // a timer has fired between the answers
+                }
                 if (expected != null && !expected.equals(answer)) {
                     throw cluster.failure(
                             "Equal States",
