@@ -12,6 +12,7 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.TimedCommand;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -205,6 +206,17 @@ public final class StateMachines implements StateMachine {
         return address == null
                 ? part(first).machine().query(query)
                 : part(address).machine().query(address.contentOf(query));
+    }
+
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        if (query.equals(Names.PROBE)) {
+            return Optional.empty();
+        }
+        Address address = Address.in(query);
+        return address == null
+                ? part(first).machine().captureQuery(query)
+                : part(address).machine().captureQuery(address.contentOf(query));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftkit.typed;
 
 import io.raftkit.model.TimedCommand;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -23,6 +24,11 @@ public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
 
     /** Answers a query without changing the state. See {@link StateMachine#query}. */
     R query(Q query);
+
+    /** Answers a slow query in two steps; empty to let {@link #query} answer. See {@link StateMachine#captureQuery}. */
+    default Optional<QueryCapture<R>> captureQuery(Q query) {
+        return Optional.empty();
+    }
 
     /** Captures the present state. See {@link StateMachine#capture}. */
     Capture capture();

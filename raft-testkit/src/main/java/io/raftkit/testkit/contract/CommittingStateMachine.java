@@ -3,6 +3,7 @@ package io.raftkit.testkit.contract;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,6 +66,11 @@ final class CommittingStateMachine implements StateMachine {
     @Override
     public Bytes query(Bytes query) {
         return machine.query(query);
+    }
+
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        return machine.captureQuery(query);
     }
 
     @Override

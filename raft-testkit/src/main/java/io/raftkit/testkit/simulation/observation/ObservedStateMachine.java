@@ -3,6 +3,7 @@ package io.raftkit.testkit.simulation.observation;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateRows;
@@ -101,6 +102,12 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
     @Override
     public Bytes query(Bytes query) {
         return numbered(position, machine.query(query));
+    }
+
+    @Override
+    public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+        long captured = position;
+        return machine.captureQuery(query).map(capture -> capture.map(answer -> numbered(captured, answer)));
     }
 
     @Override
