@@ -49,6 +49,17 @@ class TestingGuideTest {
                 .allSatisfy(listing -> assertThat(sources).contains(listing));
     }
 
+    @Test
+    void listingsOfTimersArePartsOfTheJobQueue() throws IOException {
+        String page = Files.readString(Path.of("../docs/TIMERS.md"));
+        String source =
+                Files.readString(Path.of("../raft-examples/src/main/java/io/raftkit/examples/jobs/JobQueue.java"));
+
+        assertThat(LISTING.matcher(page).results().map(listing -> withoutIndentation(listing.group(1))))
+                .hasSize(3)
+                .allMatch(withoutIndentation(source)::contains);
+    }
+
     private static String withoutIndentation(String code) {
         return code.replaceAll("(?m)^ +", "");
     }

@@ -29,6 +29,7 @@ final class PlantedBugs {
     static final Path CORE = Path.of("src/test/resources/planted/core");
     static final Path COORDINATION = Path.of("src/test/resources/planted/coordination");
     static final Path HOSTS = Path.of("src/test/resources/planted/hosts");
+    static final Path JOBS = Path.of("src/test/resources/planted/jobs");
 
     private static final int WANTED = Integer.getInteger("raftkit.planted.findings", 1);
     private static final boolean HONEST = System.getProperty("raftkit.planted.honest") != null || WANTED > 1;
@@ -68,7 +69,8 @@ final class PlantedBugs {
     }
 
     private static boolean exists(String name) {
-        return Stream.of(CORE, COORDINATION, HOSTS).anyMatch(folder -> Files.exists(folder.resolve(name + ".bug")));
+        return Stream.of(CORE, COORDINATION, HOSTS, JOBS)
+                .anyMatch(folder -> Files.exists(folder.resolve(name + ".bug")));
     }
 
     private void isFound(PlantedBug bug) throws InterruptedException {

@@ -27,7 +27,7 @@ import javax.tools.ToolProvider;
 /** Reads source files of the simulated modules, and compiles changed versions of them in memory. */
 final class Sources {
     private static final List<Path> ROOTS = Stream.of(
-                    "raft-core", "raft-storage-mapdb", "raft-coordination", "raft-testkit")
+                    "raft-core", "raft-storage-mapdb", "raft-coordination", "raft-testkit", "raft-examples")
             .map(module -> Path.of("..", module, "src/main/java"))
             .toList();
 

@@ -86,6 +86,7 @@ record Layer(String packages, List<Layer> mayUse) {
             ERROR,
             SPI,
             API,
+            TYPED,
             RECOVERY,
             CODEC,
             MEMORY,

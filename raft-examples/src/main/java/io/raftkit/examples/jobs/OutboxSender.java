@@ -1,0 +1,70 @@
+package io.raftkit.examples.jobs;
+
+import io.raftkit.Consistency;
+import io.raftkit.RaftNode;
+import io.raftkit.examples.jobs.Jobs.Acknowledge;
+import io.raftkit.examples.jobs.Jobs.Message;
+import io.raftkit.examples.jobs.Jobs.Outbox;
+import io.raftkit.examples.jobs.Jobs.Query;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.spi.NodeListener;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends the outbox of a {@link JobQueue} while its node is the ready leader: each message at least once, in order. */
+public final class OutboxSender implements NodeListener {
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxSender.class);
+
+    /** The outside system. It skips a message unless its id is greater than all that it has stored. */
+    public interface Receiver {
+        /** Completes when the messages are stored, and fails after a timeout at the latest. */
+        CompletableFuture<?> send(List<Message> messages);
+    }
+
+    private final Receiver receiver;
+    private volatile boolean isReadyLeader;
+    private CompletableFuture<?> round = CompletableFuture.completedFuture(true);
+
+    public OutboxSender(Receiver receiver) {
+        this.receiver = receiver;
+    }
+
+    @Override
+    public void leaderReady(long term) {
+        isReadyLeader = true;
+    }
+
+    @Override
+    public void roleChanged(NodeStatus status) {
+        if (!status.isLeader()) {
+            isReadyLeader = false;
+        }
+    }
+
+    /** Call it periodically, on the thread of {@code executor}. A local query wakes no quiet group. */
+    public void poll(RaftNode node, Executor executor) {
+        if (isReadyLeader && round.isDone()) {
+            round = node.query(Jobs.PROTOCOL.queries().encode(Query.OUTBOX), Consistency.LOCAL)
+                    .thenApply(answer -> ((Outbox) Jobs.PROTOCOL.result(answer)).messages())
+                    .thenComposeAsync(messages -> deliver(node, messages), executor)
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            LOG.warn("{} will send its outbox again: {}", node.id(), failure.toString());
+                        }
+                    });
+        }
+    }
+
+    private CompletableFuture<Bytes> deliver(RaftNode node, List<Message> messages) {
+        if (messages.isEmpty()) {
+            return CompletableFuture.completedFuture(Bytes.EMPTY);
+        }
+        long last = messages.get(messages.size() - 1).id();
+        Bytes acknowledge = Jobs.PROTOCOL.commands().encode(new Acknowledge(last));
+        return receiver.send(messages).thenCompose(stored -> node.propose(acknowledge));
+    }
+}

@@ -1,0 +1,35 @@
+package io.raftkit.examples.jobs;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.testkit.contract.StateMachineContract;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
+
+@Tag("full")
+public class JobQueueTest extends StateMachineContract {
+    @Override
+    protected StateMachine create() {
+        return Jobs.PROTOCOL.stateMachine(new JobQueue());
+    }
+
+    @Override
+    protected Bytes anyCommand(RandomGenerator random) {
+        Jobs.Command command = switch (random.nextInt(8)) {
+            case 0 -> new Jobs.Acknowledge(random.nextLong());
+            case 1, 2, 3 -> new Jobs.Submit("job " + random.nextInt(3));
+            default -> new Jobs.Take(random.nextInt(600_000));
+        };
+        return Jobs.PROTOCOL.commands().encode(command);
+    }
+
+    @Override
+    protected Bytes anyQuery(RandomGenerator random) {
+        return Jobs.PROTOCOL.queries().encode(random.nextBoolean() ? Jobs.Query.OUTBOX : Jobs.Query.REPORT);
+    }
+
+    @Override
+    protected int commands() {
+        return 40;
+    }
+}
