@@ -165,6 +165,7 @@ public final class NodeRuntime implements AutoCloseable {
                     .create(ports, early, settings, loops, log, owner, trust, requests, core);
             wired.shapeCheck().run(start, wired.status().configuration());
             wired.versionDeclarer().start();
+
             early.lifecycle().onFailure(cause -> failed(wired, cause));
             early.diskPolicy()
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));

@@ -45,13 +45,6 @@ import org.jspecify.annotations.Nullable;
 /** Applies committed entries to the state machine, in order and once each, on the apply loop. */
 @NodeScope
 public final class Applier {
-    /**
-     * A batch ends early after this time. Otherwise a slow state machine would delay queries, collect changes without a
-     * commit, and count as blocked.
-     */
-    private static final long BATCH_NANOS = 20_000_000;
-
-    private static final int ENTRIES_BETWEEN_CHECKS = 64;
 
     private final NodeLoops loops;
     private final NodeSettings settings;
@@ -73,6 +66,7 @@ public final class Applier {
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventReporter reporter;
+    private final BatchTime time = new BatchTime();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** When the next batch was scheduled, if the node is observed. Written while {@link #isScheduled} is being set. */
@@ -92,9 +86,6 @@ public final class Applier {
 
     /** The entries after the last applied one, if their batch has ended early. */
     private List<LogEntry> restOfBatch = List.of();
-
-    /** Fewer while entries are slow. */
-    private int entriesBetweenChecks = ENTRIES_BETWEEN_CHECKS;
 
     /** Whether the state machine is noted as used. */
     private boolean isMachineUsed;
@@ -206,8 +197,7 @@ public final class Applier {
             return;
         }
         long applyNanos = loops.apply().nanoTime() - begun;
-        long fitting = BATCH_NANOS * entries.size() / Math.max(1, applyNanos);
-        entriesBetweenChecks = (int) Math.max(1, Math.min(ENTRIES_BETWEEN_CHECKS, fitting));
+        time.applied(entries.size(), applyNanos);
         proposals.backlog().served(entries.size(), commitIndex - lastApplied, begun, begun + applyNanos);
         restOfBatch = entries.size() == batch.size() ? List.of() : batch.subList(entries.size(), batch.size());
         if (since != 0) {
@@ -234,8 +224,7 @@ public final class Applier {
     private int applyWithinTime(List<LogEntry> batch, long begun) {
         int count = 0;
         do {
-            int end = Math.min(batch.size(), count + entriesBetweenChecks);
-            int end = Math.min(batch.size(), count + ENTRIES_BETWEEN_CHECKS);
+            int end = Math.min(batch.size(), count + time.entriesBetweenChecks());
             end = count + guard.admit(batch.subList(count, end), state.levels());
             if (end == count) {
                 break;
@@ -245,7 +234,7 @@ public final class Applier {
         } while (count < batch.size()
                 && !isHalfRestored
                 && lifecycle.isRunning()
-                && loops.apply().nanoTime() - begun < BATCH_NANOS);
+                && loops.apply().nanoTime() - begun < BatchTime.MAX_NANOS);
         return count;
     }
 

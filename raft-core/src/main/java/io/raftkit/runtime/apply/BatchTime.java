@@ -1,0 +1,23 @@
+package io.raftkit.runtime.apply;
+
+/**
+ * Limits the time of a batch without reading the clock for each entry. Otherwise a slow state machine would delay
+ * queries, and collect changes without a commit.
+ */
+final class BatchTime {
+    /** A batch ends early after this time. */
+    static final long MAX_NANOS = 20_000_000;
+
+    private static final int MAX_ENTRIES_BETWEEN_CHECKS = 64;
+
+    private long fitting = MAX_ENTRIES_BETWEEN_CHECKS;
+
+    /** Fewer while entries are slow. */
+    int entriesBetweenChecks() {
+        return (int) Math.max(1, Math.min(MAX_ENTRIES_BETWEEN_CHECKS, fitting));
+    }
+
+    void applied(int entries, long nanos) {
+        fitting = MAX_NANOS * entries / Math.max(1, nanos);
+    }
+}
