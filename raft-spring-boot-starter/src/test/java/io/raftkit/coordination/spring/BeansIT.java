@@ -127,7 +127,7 @@ class BeansIT {
     }
 
     @Test
-    void timersOfTheBeanFire() {
+    void timersOfTheBeanFire() throws InterruptedException {
         var context = applications.start(Host.class, "in-memory=true");
 
         note(context, "a?");

@@ -56,8 +56,8 @@ class DeadlinesTest {
         }
     }
 
-    private static ApplyContext at(long timestamp) {
-        return new ApplyContext(1, 1, timestamp);
+    private static StateMachine.ApplyContext at(long timestamp) {
+        return new StateMachine.ApplyContext(1, 1, timestamp);
     }
 
     static final class Correct extends OfAlarms {
