@@ -1,27 +1,32 @@
 package io.raftkit.examples.jobs;
 
-import io.raftkit.GroupBuilder;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.examples.jobs.Jobs.Message;
+import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySharedLog;
 import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.recovery.Restore;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.SnapshotStream;
 import io.raftkit.spi.Transport;
 import io.raftkit.testkit.simulation.environment.LocalClock;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import io.raftkit.testkit.simulation.environment.VirtualLoops;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A machine in virtual time, whose host runs one replica of the job queue and its {@link OutboxSender}. */
@@ -46,6 +51,10 @@ final class JobHost implements SimulatedNetwork.Tap, NodeListener {
     /** One process, from its start to its crash. */
     private final class Life implements VirtualTime.Owner {
         final Transport transport = network.transport(id, this, JobHost.this);
+        final LocalClock clock = new LocalClock(
+                time, time.now(), random.nextLong() >> 8, random.nextDouble(0.999, 1.001), () -> 0, () -> skewMillis);
+        final VirtualLoops loops = new VirtualLoops(time, this, clock, random.split(), MILLI / 5);
+        final OutboxSender sender = new OutboxSender(messages -> send(messages, this));
 
         @Override
         public boolean isTerminated() {
@@ -72,40 +81,62 @@ final class JobHost implements SimulatedNetwork.Tap, NodeListener {
 
     /** Does nothing if it runs. */
     void start() {
-        if (life == null) {
-            start(group ->
-                    group.members("a=memory:a", "b=memory:b", "c=memory:c").start());
+        if (life != null) {
+            return;
         }
-    }
-
-    void start(Function<GroupBuilder, RaftNode> beginning) {
         Life begun = new Life();
         life = begun;
-        LocalClock clock = new LocalClock(
-                time, time.now(), random.nextLong() >> 8, random.nextDouble(0.999, 1.001), () -> 0, () -> skewMillis);
-        RaftHost host = RaftHost.builder()
+        node = RaftHost.builder()
                 .id(id)
                 .address("memory:" + id)
                 .config(CONFIG)
                 .log(log)
                 .snapshots((group, incarnation) -> snapshots)
                 .transport(begun.transport)
-                .loops(new VirtualLoops(time, begun, clock, random.split(), MILLI / 5))
+                .loops(begun.loops)
                 .random(random.split())
-                .start();
-        OutboxSender sender = new OutboxSender(messages -> send(messages, begun));
-        RaftNode started = beginning.apply(host.group("jobs")
+                .start()
+                .group(GroupId.DEFAULT)
+                .members("a=memory:a", "b=memory:b", "c=memory:c")
                 .stateMachine(oracle.newReplica())
                 .linger(Duration.ZERO)
-                .listener(sender)
-                .addListener(this));
-        node = started;
-        poll(sender, started, begun);
+                .listener(begun.sender)
+                .addListener(this)
+                .start();
+        poll(node, begun);
     }
 
-    private void poll(OutboxSender sender, RaftNode polled, Life owner) {
-        sender.poll(polled, Runnable::run);
-        time.schedule(250 * MILLI, owner, () -> poll(sender, polled, owner));
+    /** Starts a lone node, because a host would wait for its disk loop, which runs on this thread. */
+    void restore(SnapshotStream backup) {
+        Endpoint self = new Endpoint(id, "memory:" + id);
+        MemoryLogStore ownLog = new MemoryLogStore();
+        try (backup) {
+            new Restore(GroupId.DEFAULT, self).into(ownLog, snapshots, backup, bytes -> {});
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Life begun = new Life();
+        life = begun;
+        node = RaftNode.builder()
+                .id(id)
+                .members(List.of(self))
+                .stateMachine(oracle.newReplica())
+                .log(ownLog)
+                .snapshots(snapshots)
+                .transport(begun.transport)
+                .loops(begun.loops)
+                .random(random.split())
+                .linger(Duration.ZERO)
+                .listener(begun.sender)
+                .addListener(this)
+                .build()
+                .start();
+        poll(node, begun);
+    }
+
+    private void poll(RaftNode polled, Life owner) {
+        owner.sender.poll(polled, Runnable::run);
+        time.schedule(250 * MILLI, owner, () -> poll(polled, owner));
     }
 
     /** A request may be lost, or arrive long after it has timed out. */

@@ -11,8 +11,6 @@ import io.raftkit.spi.SnapshotStream;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork.Conditions;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -145,13 +143,7 @@ public final class JobQueueSimulation implements LongConsumer {
             hosts.forEach(JobHost::crash);
             pass(60_000);
             oracle.restored();
-            addHost("d").start(group -> {
-                try (backup) {
-                    return group.restore(backup, bytes -> {});
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            addHost("d").restore(backup);
             take(100);
             settle("after the restore", 500);
         }
