@@ -9,8 +9,10 @@ import io.raftkit.shapes.Shaped;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.typed.json.Omissions;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -31,6 +33,8 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     private final TypedQueries<?, ?> queries;
     private final CommandReader<C> commands;
     private final TypedStateMachine<C, Q, R> machine;
+    private final @Nullable Described stateType;
+    private volatile boolean isStateHidden;
     private long lostResults;
     private boolean isDescribed;
     private @Nullable Described commandType;
@@ -40,6 +44,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
         this.commands = new CommandReader<>(protocol.commands());
         this.machine = machine;
         this.queries = new TypedQueries<>(answering, commands);
+        this.stateType = DeclaredStateMachine.typeOf(machine).orElse(null);
     }
 
     /** Not in the constructor: the application may configure its mapper until the node starts. */
@@ -54,7 +59,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public Optional<Described> stateType() {
-        return Optional.empty();
+        return Optional.ofNullable(stateType);
     }
 
     @Override
@@ -76,7 +81,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     /** The state has changed by now, so a result that cannot be encoded is neither a refusal nor a reason to stop. */
     private Bytes answer(ApplyContext context, R result) {
         try {
-            return done(protocol.results(), result);
+            return Omissions.ofResult(() -> done(protocol.results(), result));
         } catch (RuntimeException | StackOverflowError e) {
             if (Long.bitCount(++lostResults) == 1) { // the 1st, 2nd, 4th, ..
                 LOG.warn(
@@ -116,7 +121,9 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public Capture capture() {
-        return machine.capture();
+        Capture capture = machine.capture();
+        isStateHidden = stateType == null && capture instanceof DeclaredStateMachine.Captured;
+        return capture;
     }
 
     @Override
@@ -136,6 +143,14 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public List<Risk> risks() {
-        return commands.risks();
+        List<Risk> risks = new ArrayList<>(commands.risks());
+        if (isStateHidden) {
+            risks.add(new Risk(
+                    Risk.Kind.SETUP,
+                    machine.getClass().getName() + " wraps a DeclaredStateMachine, so the cluster cannot record"
+                            + " the shape of its state. Pass that to Protocol.stateMachine itself,"
+                            + " and wrap the result"));
+        }
+        return risks;
     }
 }

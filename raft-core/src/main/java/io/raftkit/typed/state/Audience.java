@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** What the readers of a snapshot know of the type at one place in the state. */
 interface Audience {
     /** Readers with this node's own types. */
-    Audience SELF = new OfVersion(Integer.MAX_VALUE, false);
+    Audience SELF = Label::name;
 
     /** The name by which they know a field, a subtype or a constant; null if they do not know it. */
     @Nullable
@@ -25,8 +25,16 @@ interface Audience {
         return this;
     }
 
-    /** Whether their type, which may be narrower, holds a simple value. */
-    default boolean reads(Class<?> type, String text) {
+    /** A simple value as their type writes it, which may be narrower; null if that does not hold the value. */
+    default @Nullable String narrow(SimpleForm form, String text) {
+        return text;
+    }
+
+    default boolean readsNull() {
+        return true;
+    }
+
+    default boolean readsDuplicates() {
         return true;
     }
 

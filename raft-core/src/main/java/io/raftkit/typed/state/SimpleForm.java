@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,12 @@ record SimpleForm(
         implements TextForm {
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
     private static final Map<Class<?>, SimpleForm> ALL = all();
+    private static final Map<String, SimpleForm> BY_NAME =
+            ALL.values().stream().collect(Collectors.toMap(form -> form.type.getSimpleName(), form -> form));
+
+    static @Nullable SimpleForm named(String simpleName) {
+        return BY_NAME.get(simpleName);
+    }
 
     static @Nullable SimpleForm of(Class<?> type) {
         return ALL.get(type);
@@ -44,8 +51,8 @@ record SimpleForm(
                 number(BigInteger.class, BigInteger::new),
                 number(BigDecimal.class, BigDecimal::new),
                 new SimpleForm(
-                        boolean.class, false, Object::toString, Map.of("true", true, "false", false)::get, "false"),
-                string(char.class, text -> text.length() == 1 ? text.charAt(0) : null, "\0"),
+                        boolean.class, false, Object::toString, text -> exactly(Boolean.valueOf(text), text), "false"),
+                string(char.class, text -> exactly(text.isEmpty() ? ' ' : text.charAt(0), text), "\0"),
                 string(String.class, text -> text, "a"),
                 string(UUID.class, UUID::fromString, "0-0-0-0-0"),
                 string(URI.class, URI::create, "a"),
@@ -60,6 +67,13 @@ record SimpleForm(
         return Map.copyOf(all);
     }
 
+    private static Object exactly(Object parsed, String text) {
+        if (!parsed.toString().equals(text)) {
+            throw new IllegalArgumentException();
+        }
+        return parsed;
+    }
+
     private static SimpleForm number(Class<?> type, Function<String, ?> parser) {
         return new SimpleForm(type, false, Object::toString, parser, "0");
     }
@@ -70,8 +84,8 @@ record SimpleForm(
 
     @Override
     public String text(Object value, Audience audience) throws IOException {
-        String text = writer.apply(value);
-        if (!audience.reads(type, text)) {
+        String text = audience.narrow(this, writer.apply(value));
+        if (text == null) {
             throw Mismatch.notInForce("a value that needs the type " + type.getSimpleName());
         }
         return text;
@@ -79,16 +93,11 @@ record SimpleForm(
 
     @Override
     public Object parse(String text) throws IOException {
-        Object value;
         try {
-            value = parser.apply(text);
+            return parser.apply(text);
         } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
-            value = null; // its message would quote the value
+            throw Mismatch.expected(type.getSimpleName()); // without the cause, which quotes the value
         }
-        if (value == null) {
-            throw Mismatch.expected(type.getSimpleName());
-        }
-        return value;
     }
 
     @Override

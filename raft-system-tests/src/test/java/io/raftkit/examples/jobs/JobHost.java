@@ -111,7 +111,7 @@ final class JobHost implements SimulatedNetwork.Tap, NodeListener {
         Endpoint self = new Endpoint(id, "memory:" + id);
         MemoryLogStore ownLog = new MemoryLogStore();
         try (backup) {
-            new Restore(GroupId.DEFAULT, self).into(ownLog, snapshots, backup, bytes -> {});
+            Restore.as(GroupId.DEFAULT, self).into(ownLog, snapshots, backup, bytes -> {});
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
