@@ -8,6 +8,7 @@ import io.raftkit.spi.StateMachine.ApplyContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -165,6 +166,15 @@ record CommandLog(long seed, List<Entry> entries, List<Bytes> queries) {
 
     int length() {
         return entries.size();
+    }
+
+    /** The entries before {@code position}, and a few more commands 40 days later. */
+    CommandLog withPauseAt(int position) {
+        List<Entry> paused = new ArrayList<>(before(position));
+        for (Entry next : from(position).stream().limit(10).toList()) {
+            paused.add(next.then(next.context().timestamp() + TimeUnit.DAYS.toMillis(40), next.command()));
+        }
+        return new CommandLog(seed, paused, queries);
     }
 
     /** The entries before {@code position}. */

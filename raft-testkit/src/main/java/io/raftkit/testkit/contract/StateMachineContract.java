@@ -95,6 +95,16 @@ public abstract class StateMachineContract extends RunnerCheck {
         return true;
     }
 
+    /** Whether captures may hold times of the system clock that affect no result; false unless overridden. */
+    protected boolean capturesHoldSystemTimes() {
+        return false;
+    }
+
+    /** Whether queries show the command of a timer even if nothing was due; false unless overridden. */
+    protected boolean queriesShowIgnoredCommands() {
+        return false;
+    }
+
     /**
      * Replaced by {@link #callTimeout}, which returns it.
      *
@@ -123,7 +133,11 @@ public abstract class StateMachineContract extends RunnerCheck {
                 StateMachineUnderTest.COMPARED.checkEqual(log + ": part", first.comparedParts(), other.comparedParts());
                 checkSameState(DETERMINISTIC, log, first, other);
             }
+            TimeChecks.checkTimers(log, machine(), queriesShowIgnoredCommands() ? List.of() : log.queries());
         });
+        if (!capturesHoldSystemTimes()) {
+            TimeChecks.checkNoSystemTime(draw(1), this::machine);
+        }
     }
 
     @Test
@@ -178,18 +192,6 @@ public abstract class StateMachineContract extends RunnerCheck {
             }
             checkSameState(SAME_EFFECT, log, same, later);
         });
-    }
-
-    /** Override this with an empty method if the captures of your store record when they were changed. */
-    @Test
-    protected void theStateHoldsNoTimeOfTheSystemClock() {
-        TimeChecks.checkNoSystemTime(draw(1), this::machine);
-    }
-
-    /** Override this with an empty method if queries also show commands that had no effect. */
-    @Test
-    protected void aTimerTakesEffectWhenItIsDueAndOnlyOnce() {
-        forEachLog(log -> TimeChecks.checkTimers(log, machine()));
     }
 
     @Test
@@ -262,6 +264,10 @@ public abstract class StateMachineContract extends RunnerCheck {
                 restored.restore(stateAfter(log, moment));
                 checkContinuation(StateMachineUnderTest.RESTORES, log, moment, restored);
             }
+            int half = log.length() / 2;
+            StateMachineUnderTest overdue = machine(); // all restored deadlines come before a new one is set
+            overdue.restore(stateAfter(log, half));
+            checkContinuation(StateMachineUnderTest.RESTORES, log.withPauseAt(half), half, overdue);
         });
     }
 

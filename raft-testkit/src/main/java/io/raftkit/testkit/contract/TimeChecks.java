@@ -38,13 +38,13 @@ final class TimeChecks {
     private TimeChecks() {}
 
     /** Fires the timers that half of the log leaves behind: early, on time, and again. */
-    static void checkTimers(CommandLog log, StateMachineUnderTest machine) {
+    static void checkTimers(CommandLog log, StateMachineUnderTest machine, List<Bytes> queries) {
         for (int i = 0; i < log.length(); i++) {
             CommandLog.Entry last = log.entries().get(i);
             machine.apply(List.of(last));
             if (i >= log.length() / 2 && machine.nextTimer().isPresent()) {
                 for (int fired = 0; fired < TIMERS && machine.nextTimer().isPresent(); fired++) {
-                    last = fire(log, machine, last);
+                    last = fire(log, machine, queries, last);
                 }
                 return;
             }
@@ -52,7 +52,8 @@ final class TimeChecks {
     }
 
     /** Returns the last entry that was applied. */
-    private static CommandLog.Entry fire(CommandLog log, StateMachineUnderTest machine, CommandLog.Entry before) {
+    private static CommandLog.Entry fire(
+            CommandLog log, StateMachineUnderTest machine, List<Bytes> queries, CommandLog.Entry before) {
         TimedCommand<Bytes> timer = machine.nextTimer().orElseThrow();
         BooleanSupplier remains = () -> machine.nextTimer().equals(Optional.of(timer));
         String where = log + ", for " + Guarantee.shown(timer.command()) + " at " + timer.dueAt();
@@ -74,10 +75,14 @@ final class TimeChecks {
         if (machine.nextTimer()
                 .filter(next -> next.dueAt() <= now + ROUNDING_MILLIS)
                 .isEmpty()) {
-            List<Bytes> answers = machine.ask(log.queries());
+            Optional<TimedCommand<Bytes>> following = machine.nextTimer();
+            List<Bytes> answers = machine.ask(queries);
             last = last.then(now, timer.command());
             machine.apply(List.of(last));
-            ONCE.checkEqual(where + ": answer", answers, machine.ask(log.queries()));
+            NOT_EARLY.check(
+                    following.isEmpty() || following.equals(machine.nextTimer()),
+                    where + ": a repetition changes the following timer");
+            ONCE.checkEqual(where + ": answer", answers, machine.ask(queries));
         }
         return last;
     }
@@ -104,7 +109,8 @@ final class TimeChecks {
             times.removeAll(timesNear(now, later.captured()));
             if (!times.isEmpty()) {
                 throw LOG_TIME.violated(log + ": the commands are of the year 2001, but the state of one server holds "
-                        + Instant.ofEpochMilli(times.iterator().next()));
+                        + Instant.ofEpochMilli(times.iterator().next())
+                        + ". If that affects no result, override capturesHoldSystemTimes()");
             }
         }
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract finds state machines that are wrong about time. */
 class DeadlinesTest {
-    private static final String TIMERS = "aTimerTakesEffectWhenItIsDueAndOnlyOnce";
+    private static final String TIMERS = "theSameCommandsGiveTheSameResultsAndStateOnEveryServer";
 
     abstract static class OfAlarms extends StateMachineContract {
         @Override
@@ -134,8 +134,7 @@ class DeadlinesTest {
 
     static Stream<Arguments> brokenOnes() {
         return Stream.of(
-                Arguments.of(
-                        UsesTheSystemClock.class, "theStateHoldsNoTimeOfTheSystemClock", "not from the system clock"),
+                Arguments.of(UsesTheSystemClock.class, TIMERS, "not from the system clock"),
                 Arguments.of(
                         DropsDeadlines.class,
                         "whoeverIsRestoredGoesOnAsIfItHadAppliedEverythingItself",

@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
@@ -74,6 +75,11 @@ public final class StateInFile implements DurableStateMachine {
     public Bytes apply(ApplyContext context, Bytes command) {
         uncommitted++;
         return machine.apply(context, command);
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer();
     }
 
     @Override
