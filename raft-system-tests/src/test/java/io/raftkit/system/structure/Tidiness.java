@@ -91,6 +91,7 @@ final class Tidiness {
                 || file.startsWith("raft-cli/")
                 || file.startsWith("raft-client/") // never runs in virtual time
                 || file.endsWith("/testkit/cluster/TestCluster.java") // waits for nodes in real time
+                || file.endsWith("/testkit/contract/TimeChecks.java") // searches states for the present time
                 || file.endsWith("IT.java")
                 || (file.contains("src/test/") && !file.endsWith("Test.java"))
                 || file.matches(".*/io/raftkit/(?:runtime|transport/netty)/\\w*Loops?\\.java");

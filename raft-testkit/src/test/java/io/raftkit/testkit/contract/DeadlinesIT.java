@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract finds state machines that are wrong about time. */
-class DeadlinesTest {
+class DeadlinesIT {
     private static final String TIMERS = "theSameCommandsGiveTheSameResultsAndStateOnEveryServer";
 
     abstract static class OfAlarms extends StateMachineContract {
