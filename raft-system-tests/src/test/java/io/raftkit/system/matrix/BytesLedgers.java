@@ -2,6 +2,7 @@ package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -38,6 +39,11 @@ final class BytesLedgers {
         @Override
         public Bytes query(Bytes query) {
             return Bytes.utf8(ledger.query(query.toUtf8()));
+        }
+
+        @Override
+        public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+            return ledger.captureQuery(query.toUtf8()).map(report -> report.map(Bytes::utf8));
         }
 
         @Override
@@ -84,6 +90,11 @@ final class BytesLedgers {
         @Override
         public Bytes query(Bytes query) {
             return Bytes.utf8(ledger.query(query.toUtf8()));
+        }
+
+        @Override
+        public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
+            return ledger.captureQuery(query.toUtf8()).map(report -> report.map(Bytes::utf8));
         }
 
         @Override

@@ -57,6 +57,7 @@ final class LedgerWorkload implements Workload {
             }
         }
         cluster.await("the end of the session", () -> !state(access).contains(Ledger.SESSION));
+        checkReport(access);
         try {
             assertThat(events(access, before, events.size())).as("events").isEqualTo(events);
         } catch (EventsDroppedException e) {
@@ -94,6 +95,7 @@ final class LedgerWorkload implements Workload {
             RaftAccess replica = machine.apply(node);
             cluster.await("the timer", () -> !state(replica).contains(Ledger.DUE));
             assertThat(state(replica)).as("the state at %s", node.id()).isEqualTo(model.state());
+            checkReport(replica);
             replicas.add(replica);
         }
         cluster.await("answers of all replicas at one index", () -> areEqualAtOneIndex(replicas));
@@ -113,6 +115,12 @@ final class LedgerWorkload implements Workload {
                 .as("the different replicas")
                 .hasSizeLessThan(2);
         return true;
+    }
+
+    private void checkReport(RaftAccess access) {
+        assertThat(commands.result(read(access, Ledger.REPORT).result()))
+                .as("the answer in two steps")
+                .isEqualTo(model.state());
     }
 
     private String state(RaftAccess access) {

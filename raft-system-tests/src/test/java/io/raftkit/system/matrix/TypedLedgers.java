@@ -3,6 +3,7 @@ package io.raftkit.system.matrix;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
+import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.storage.mapdb.MapDbState;
@@ -41,6 +42,11 @@ final class TypedLedgers {
         }
 
         @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return ledger.captureQuery(query);
+        }
+
+        @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
         }
@@ -64,6 +70,11 @@ final class TypedLedgers {
     static final class Declared extends DeclaredStateMachine<Ledger.Deposit, String, String, Map<String, Long>> {
         Declared() {
             super(Map.of());
+        }
+
+        @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return new Ledger(state()).captureQuery(query);
         }
 
         @Override
@@ -109,6 +120,11 @@ final class TypedLedgers {
         @Override
         public String query(String query) {
             return ledger.query(query);
+        }
+
+        @Override
+        public Optional<QueryCapture<String>> captureQuery(String query) {
+            return ledger.captureQuery(query);
         }
 
         @Override
