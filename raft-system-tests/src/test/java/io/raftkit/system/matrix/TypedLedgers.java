@@ -91,6 +91,11 @@ final class TypedLedgers {
         }
 
         @Override
+        public Optional<TimedCommand<Ledger.Deposit>> nextTimer() {
+            return new Ledger(state()).nextTimer();
+        }
+
+        @Override
         public void sessionEnded(ApplyContext context, long session) {
             Map<String, Long> entries = new HashMap<>(state());
             new Ledger(entries).sessionEnded(session);
