@@ -173,6 +173,9 @@ public final class NodeRuntime implements AutoCloseable {
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
             noteFirstState(wired, position, log, beginning);
             wired.damageWatch().start(start);
+            if (ports.loops() instanceof SkippingLoops skipping) {
+                skipping.connect(wired.timers()::skipTo);
+            }
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
  *
  * <p>The tests compare states by the results of queries, and by the results and events of further commands. So the
  * queries should show as much of the state as possible, and the commands should affect each other: use few keys and
- * small numbers. Commands come with and without sessions, and sessions end.
+ * small numbers. Commands come with and without sessions, and sessions end. Hours pass between some of them, and
+ * timers fire.
  *
  * <p>A failure message begins with the guarantee that was violated, followed by the seed of the commands. The same seed
  * gives the same commands.
@@ -94,6 +95,16 @@ public abstract class StateMachineContract extends RunnerCheck {
         return true;
     }
 
+    /** Whether captures may hold times of the system clock that affect no result; false unless overridden. */
+    protected boolean capturesHoldSystemTimes() {
+        return false;
+    }
+
+    /** Whether queries show the command of a timer even if nothing was due; false unless overridden. */
+    protected boolean queriesShowIgnoredCommands() {
+        return false;
+    }
+
     /**
      * Replaced by {@link #callTimeout}, which returns it.
      *
@@ -122,7 +133,11 @@ public abstract class StateMachineContract extends RunnerCheck {
                 StateMachineUnderTest.COMPARED.checkEqual(log + ": part", first.comparedParts(), other.comparedParts());
                 checkSameState(DETERMINISTIC, log, first, other);
             }
+            TimeChecks.checkTimers(log, machine(), queriesShowIgnoredCommands() ? List.of() : log.queries());
         });
+        if (!capturesHoldSystemTimes()) {
+            TimeChecks.checkNoSystemTime(draw(1), this::machine);
+        }
     }
 
     @Test
@@ -249,6 +264,10 @@ public abstract class StateMachineContract extends RunnerCheck {
                 restored.restore(stateAfter(log, moment));
                 checkContinuation(StateMachineUnderTest.RESTORES, log, moment, restored);
             }
+            int half = log.length() / 2;
+            StateMachineUnderTest overdue = machine(); // all restored deadlines come before a new one is set
+            overdue.restore(stateAfter(log, half));
+            checkContinuation(StateMachineUnderTest.RESTORES, log.withPauseAt(half), half, overdue);
         });
     }
 
