@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -51,6 +52,11 @@ final class BytesLedgers {
         }
 
         @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return ledger.nextTimer().map(timer -> timer.map(BytesLedgers::encode));
+        }
+
+        @Override
         public Capture capture() {
             return ledger.capture();
         }
@@ -94,6 +100,11 @@ final class BytesLedgers {
         @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
+        }
+
+        @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return ledger.nextTimer().map(timer -> timer.map(BytesLedgers::encode));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -99,6 +100,11 @@ final class RocksLedgers {
         }
 
         @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return ledger.nextTimer().map(timer -> timer.map(BytesLedgers::encode));
+        }
+
+        @Override
         public boolean isCommitDue() {
             return isCommitDue;
         }
@@ -142,6 +148,11 @@ final class RocksLedgers {
         @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
+        }
+
+        @Override
+        public Optional<TimedCommand<Ledger.Deposit>> nextTimer() {
+            return ledger.nextTimer();
         }
 
         @Override

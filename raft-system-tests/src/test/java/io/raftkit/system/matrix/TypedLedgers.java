@@ -1,6 +1,7 @@
 package io.raftkit.system.matrix;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -51,6 +52,11 @@ final class TypedLedgers {
         }
 
         @Override
+        public Optional<TimedCommand<Ledger.Deposit>> nextTimer() {
+            return ledger.nextTimer();
+        }
+
+        @Override
         public Capture capture() {
             return ledger.capture();
         }
@@ -82,6 +88,11 @@ final class TypedLedgers {
         @Override
         public String query(String query) {
             return new Ledger(state()).query(query);
+        }
+
+        @Override
+        public Optional<TimedCommand<Ledger.Deposit>> nextTimer() {
+            return new Ledger(state()).nextTimer();
         }
 
         @Override
@@ -124,6 +135,11 @@ final class TypedLedgers {
         @Override
         public void sessionEnded(ApplyContext context, long session) {
             ledger.sessionEnded(session);
+        }
+
+        @Override
+        public Optional<TimedCommand<Ledger.Deposit>> nextTimer() {
+            return ledger.nextTimer();
         }
 
         @Override

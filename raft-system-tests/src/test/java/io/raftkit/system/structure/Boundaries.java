@@ -29,6 +29,7 @@ public final class Boundaries {
             "io.raftkit.testkit.history",
             "io.raftkit.testkit.script",
             "io.raftkit.testkit.simulation",
+            "io.raftkit.testkit.upgrade",
             "io.raftkit.transport.netty",
             "io.raftkit.typed");
 
@@ -112,6 +113,7 @@ public final class Boundaries {
             Map.entry(
                     "raft-testkit",
                     Set.of(
+                            "runtime.SkippingLoops",
                             "consensus.CommandStamp",
                             "consensus.Effect",
                             "consensus.Input",

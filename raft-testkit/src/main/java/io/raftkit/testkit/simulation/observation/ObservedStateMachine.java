@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.observation;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
@@ -78,6 +79,7 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
         lastIndex = context.index();
         position++;
         digest = Hashing.of(Hashing.of(Hashing.of(digest, command), result), context.index());
+        machine.nextTimer().ifPresent(timer -> digest = Hashing.of(digest, timer.dueAt()));
         observer.applied(view, new AppliedCommand(context, previousIndex, number(command), position, digest, command));
         return numbered(position, result);
     }
@@ -85,6 +87,11 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
     @Override
     public Bytes comparedPart(Bytes command, Bytes result) {
         return numbered(number(result), machine.comparedPart(content(command), content(result)));
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer().map(timer -> timer.map(command -> numbered(AppliedCommand.TIMER, command)));
     }
 
     @Override
