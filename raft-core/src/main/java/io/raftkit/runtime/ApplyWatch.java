@@ -38,7 +38,8 @@ final class ApplyWatch {
     /** Also changes when a query ends or is late, so that the loop is reported again if it stays blocked. */
     private long progress() {
         isBusy = isInTimelyQuery();
-        return 2 * (node.applier().lastApplied() + reads.begunReads()) + (isBusy ? 1 : 0);
+        long commands = node.applier().lastApplied() + node.proposals().shedCommands();
+        return 2 * (commands + reads.begunReads()) + (isBusy ? 1 : 0);
     }
 
     /** The time counts from the query's beginning: a wait for other queries is overload, and no fault. */

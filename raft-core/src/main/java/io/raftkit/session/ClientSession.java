@@ -346,7 +346,11 @@ public final class ClientSession {
     }
 
     private void sendMore(Attempt answered) {
-        if (link.nanoTime() - answered.sentAt.nanos() < link.requestTimeout().toNanos() / 4) {
+        long took = link.nanoTime() - answered.sentAt.nanos();
+        if (took < link.requestTimeout().toNanos() / 10) {
+            window.unthrottle();
+        }
+        if (took < link.requestTimeout().toNanos() / 4) {
             window.widen(answered.command, link.maxPendingBytes());
         }
         if (window.hasSendable() && !window.isSending()) {

@@ -179,9 +179,15 @@ final class CommandWindow {
         return reachBytes != UNLIMITED || reachCommands < MAX_PENDING;
     }
 
+    /** Notes an answer that has not waited behind a backlog. */
+    void unthrottle() {
+        if (unsent.isEmpty() && gapAt == UNLIMITED) {
+            reachCommands = Math.min(MAX_PENDING, reachCommands + 1);
+        }
+    }
+
     /** Notes a prompt answer, so that the reach doubles with each round trip. */
     void widen(Command answered, long maxBytes) {
-        reachCommands = Math.min(MAX_PENDING, reachCommands + (unsent.isEmpty() && gapAt == UNLIMITED ? 1 : 0));
         reachBytes += reachBytes == UNLIMITED ? 0 : answered.bytes.length();
         if (reachBytes > maxBytes) {
             reachBytes = UNLIMITED;

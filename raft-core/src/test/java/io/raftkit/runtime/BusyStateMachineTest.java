@@ -23,6 +23,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -255,6 +256,7 @@ class BusyStateMachineTest {
 
     @ParameterizedTest
     @ValueSource(ints = {7, 25})
+    @Tag("full")
     void anOverloadOfCommandsLeavesSessionsSure(int step) {
         var sessions = every(500, 3500, at -> Session.open(cluster.node("n2"), Duration.ofSeconds(10)));
         cluster.pass(Duration.ofSeconds(4));
@@ -270,6 +272,7 @@ class BusyStateMachineTest {
     }
 
     @Test
+    @Tag("full")
     void quickCommandsAmongSlowOnesDoNotLiftTheLimit() {
         Random random = new Random(1);
         var waits = every(3, 25_000, at -> {
@@ -281,6 +284,19 @@ class BusyStateMachineTest {
         assertThat(elections()).isZero();
         assertThat(Duration.ofNanos(waits.stream().mapToLong(cluster::get).max().orElseThrow()))
                 .isLessThan(Duration.ofSeconds(3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"query", "propose"})
+    void refusingManyRequestsAtOnceCausesNoElection(String kind) {
+        var send = sender(kind, "n1");
+        var sent = every(
+                2,
+                1400,
+                at -> send.apply(taking(50)).whenComplete((result, failure) -> cluster.pass(Duration.ofMillis(5))));
+
+        assertThat(elections()).isZero();
+        assertThat(sent).filteredOn(BusyLeader::isRefused).hasSizeGreaterThan(300);
     }
 
     @Test

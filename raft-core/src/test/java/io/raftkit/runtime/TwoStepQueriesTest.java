@@ -172,6 +172,18 @@ class TwoStepQueriesTest {
     }
 
     @Test
+    void refusingManyQueriesAtOnceCausesNoElection() {
+        var refused = reports(start(), 100).stream()
+                .skip(4)
+                .map(each -> each.whenComplete((answer, failure) -> cluster.pass(Duration.ofMillis(20))))
+                .toList();
+        cluster.pass(Duration.ofSeconds(6));
+
+        assertThat(refused).allMatch(BusyLeader::isRefused);
+        assertThat(cluster.node("n1").status().isLeader()).isTrue();
+    }
+
+    @Test
     void closingFailsTheQueriesThatWait() {
         List<CompletableFuture<Bytes>> reports = reports(start(), 10);
         cluster.stop("n1");

@@ -36,6 +36,7 @@ final class Backlog {
     /** The time for one request; 0 if it is not known. */
     private long paceNanos;
 
+    private volatile long begunAt;
     private volatile boolean hasRefused;
     private boolean isOverloaded;
     private long refusedAt;
@@ -92,6 +93,11 @@ final class Backlog {
         return room.get() == UNLIMITED || room.getAndUpdate(left -> left == UNLIMITED ? left : left - 1) > 0;
     }
 
+    /** Since when the queue stands. From any thread. */
+    long begunAt() {
+        return begunAt;
+    }
+
     /** Notes that a request was refused. From any thread. */
     void refused() {
         hasRefused = true;
@@ -103,7 +109,11 @@ final class Backlog {
             ended();
             return;
         }
-        Sample turns = sample == null ? new Sample(begun) : sample;
+        if (sample == null) {
+            sample = new Sample(begun);
+            begunAt = begun;
+        }
+        Sample turns = sample;
         turns.add(count, now);
         boolean isComplete =
                 turns.turns >= MIN_TURNS && turns.nanos >= (paceNanos == 0 ? firstSampleNanos : overloadNanos / 2);

@@ -10,15 +10,16 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
  * Lets commands into a leader's log while its {@link Backlog} has room. The pace may be that of a few slow commands or
- * of a cold JVM, so further commands first wait here, in their order. If one finds no room within a tenth of {@code
- * requestTimeout}, the overload is real: all are refused, and further ones at once. Thread-safe.
+ * of a cold JVM, so further commands first wait here, in their order. If one finds no room by its deadline, the overload
+ * is real: all are refused, and further ones at once. Thread-safe.
  */
 final class CommandGate {
-    private record Waiting(Proposal proposal, long since) {}
+    private record Waiting(Proposal proposal, long deadline) {}
 
     private final Backlog backlog;
     private final long maxWaitNanos;
@@ -27,6 +28,7 @@ final class CommandGate {
     private final Availability availability;
     private final Consumer<Proposal> refuse;
     private final Runnable check;
+    private final AtomicLong shed = new AtomicLong();
 
     // Written under the lock of this object.
     private final Deque<Waiting> waiting = new ArrayDeque<>(0);
@@ -43,12 +45,12 @@ final class CommandGate {
             Lifecycle lifecycle,
             Consumer<Proposal> refuse) {
         this.backlog = Backlog.ofCommands(requestTimeout);
-        this.maxWaitNanos = requestTimeout.toNanos() / 10;
+        this.maxWaitNanos = requestTimeout.toNanos() / 20;
         this.apply = apply;
         this.inbox = inbox;
         this.availability = availability;
         this.refuse = refuse;
-        this.check = lifecycle.guard(() -> advanceAtDeadline().forEach(refuse));
+        this.check = lifecycle.guard(() -> advanceAtDeadline().forEach(this::shed));
         this.refusingUntil = apply.nanoTime();
     }
 
@@ -72,18 +74,20 @@ final class CommandGate {
             refusing(now);
             return false;
         }
-        waiting.add(new Waiting(proposal, now));
+        // By default, 0.5 s, and until the backlog is 1.5 s old. A session collects commands until it is refused.
+        long wait = Math.max(maxWaitNanos, backlog.begunAt() + 3 * maxWaitNanos - now);
+        waiting.add(new Waiting(proposal, now + wait));
         hasWaiting = true;
         admitWaiting(now); // a turn may have ended meanwhile
         return true;
     }
 
     private boolean isOverdue(long now) {
-        return !waiting.isEmpty() && now - waiting.getFirst().since() >= maxWaitNanos;
+        return !waiting.isEmpty() && now - waiting.getFirst().deadline() >= 0;
     }
 
     private void refusing(long now) {
-        refusingUntil = now + 2 * maxWaitNanos;
+        refusingUntil = now + 4 * maxWaitNanos;
         backlog.refused();
     }
 
@@ -91,8 +95,17 @@ final class CommandGate {
     void served(int count, long left, long begun, long now) {
         backlog.served(count, left, begun, now);
         if (hasWaiting) {
-            advance().forEach(refuse);
+            advance().forEach(this::shed);
         }
+    }
+
+    private void shed(Proposal proposal) {
+        shed.incrementAndGet();
+        refuse.accept(proposal);
+    }
+
+    long shedCommands() {
+        return shed.get();
     }
 
     private synchronized List<Proposal> advanceAtDeadline() {
@@ -120,7 +133,7 @@ final class CommandGate {
         hasWaiting = !waiting.isEmpty();
         if (hasWaiting && !isCheckScheduled) {
             isCheckScheduled = true;
-            apply.schedule(waiting.getFirst().since() + maxWaitNanos - now, check);
+            apply.schedule(waiting.getFirst().deadline() - now, check);
         }
     }
 }

@@ -176,6 +176,11 @@ public final class PendingProposals {
         decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.utf8(BACKLOG), null);
     }
 
+    /** The number of commands that the apply loop has refused for an overload. From any thread. */
+    public long shedCommands() {
+        return gate.shedCommands();
+    }
+
     /** Notes that the state machine has applied {@code count} entries from {@code begun} to {@code now}. */
     public void served(int count, long commitIndex, long begun, long now) {
         gate.served(count, waitingUpTo(commitIndex), begun, now);

@@ -32,6 +32,7 @@ final class QueryPool {
     private final NodeLoops loops;
     private final EventLoop apply;
     private final Lifecycle lifecycle;
+    private final Runnable noteProgress;
     private final long timeoutNanos;
 
     /** New queries are refused while one has waited for so long. */
@@ -45,7 +46,8 @@ final class QueryPool {
     private final List<Job> running = new ArrayList<>();
     private boolean isSweepScheduled;
 
-    QueryPool(NodeSettings settings, NodeLoops loops, Lifecycle lifecycle) {
+    QueryPool(NodeSettings settings, NodeLoops loops, Lifecycle lifecycle, Runnable noteProgress) {
+        this.noteProgress = noteProgress;
         this.settings = settings;
         this.loops = loops;
         this.apply = loops.apply();
@@ -128,8 +130,14 @@ final class QueryPool {
         if (!isSweepScheduled && !waiting.isEmpty()) {
             isSweepScheduled = true;
             apply.schedule(
-                    waiting.getFirst().capturedAt() + maxWaitNanos - apply.nanoTime(),
-                    lifecycle.guard(() -> removeAfter(maxWaitNanos).forEach(this::refuse)));
+                    waiting.getFirst().capturedAt() + maxWaitNanos - apply.nanoTime(), lifecycle.guard(this::sweep));
+        }
+    }
+
+    private void sweep() {
+        for (Job job : removeAfter(maxWaitNanos)) {
+            noteProgress.run(); // refusing thousands takes time, but the apply loop is not hung
+            refuse(job);
         }
     }
 

@@ -76,7 +76,7 @@ public final class ReadQueue implements RiskSource {
         this.names = application.names();
         this.lifecycle = lifecycle;
         this.backlog = Backlog.ofQueries(settings.config().requestTimeout());
-        this.pool = new QueryPool(settings, loops, lifecycle);
+        this.pool = new QueryPool(settings, loops, lifecycle, this::noteProgress);
     }
 
     /** Refuses a new query if too many wait. From any thread. */
@@ -145,10 +145,10 @@ public final class ReadQueue implements RiskSource {
         while (position < batch.reads.size() && nanosInTurn < TURN_NANOS) {
             Read read = batch.reads.get(position++);
             if (isStanding && read.hasCallerLeft()) {
-                read.completeExceptionally(refusal());
+                refuse(read);
             } else if (!read.isDone()) {
                 readsInTurn++;
-                begunReads.lazySet(begunReads.get() + 1);
+                noteProgress();
                 answer(read, batch, begun + nanosInTurn);
             }
             if (--untimed == 0 || isClockDue || position == batch.reads.size()) {
@@ -173,12 +173,21 @@ public final class ReadQueue implements RiskSource {
         waiting.stream()
                 .skip(backlog.longestBurst())
                 .filter(read -> read.query != null && !read.isBegun())
-                .forEach(read -> read.completeExceptionally(refusal()));
+                .forEach(this::refuse);
         isYielding = false;
         isStanding = true;
         nanosInTurn = 0;
         readsInTurn = 0;
         serve();
+    }
+
+    private void refuse(Read read) {
+        noteProgress();
+        read.completeExceptionally(refusal());
+    }
+
+    private void noteProgress() {
+        begunReads.lazySet(begunReads.get() + 1);
     }
 
     private void answer(Read read, ReadBatch batch, long now) {
@@ -205,7 +214,7 @@ public final class ReadQueue implements RiskSource {
         }
     }
 
-    /** The number of reads so far. From any thread. */
+    /** The number of reads that the apply loop has begun to answer or refuse. From any thread. */
     public long begunReads() {
         return begunReads.get();
     }

@@ -91,6 +91,10 @@ class SharedLoopsIT {
 
     @Test
     void manyBlockedGroupsDoNotStopAnother() throws Exception {
+        passThirtyBlockedGroups();
+    }
+
+    private void passThirtyBlockedGroups() throws Exception {
         for (int i = 0; i < 30; i++) {
             apply("blocked" + i).execute(release::join);
         }
@@ -255,7 +259,7 @@ class SharedLoopsIT {
             });
         }
         await("four queries", () -> begun.get() >= 4);
-        manyBlockedGroupsDoNotStopAnother(); // the time that a pool takes to grow to 30 threads
+        passThirtyBlockedGroups(); // the time that a pool takes to grow to 30 threads
 
         assertThat(begun).hasValue(4);
     }
