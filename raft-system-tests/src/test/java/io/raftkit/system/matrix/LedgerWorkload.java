@@ -35,6 +35,9 @@ final class LedgerWorkload implements Workload {
     @Override
     public void write(RaftAccess all) {
         deposit(all, DEPOSITS, false);
+        RaftAccess access = machine.apply(all);
+        awaitTimer(access);
+        checkReport(access);
     }
 
     @Override
@@ -57,7 +60,6 @@ final class LedgerWorkload implements Workload {
             }
         }
         cluster.await("the end of the session", () -> !state(access).contains(Ledger.SESSION));
-        checkReport(access);
         try {
             assertThat(events(access, before, events.size())).as("events").isEqualTo(events);
         } catch (EventsDroppedException e) {
@@ -93,7 +95,7 @@ final class LedgerWorkload implements Workload {
         List<RaftAccess> replicas = new ArrayList<>();
         for (RaftNode node : cluster.nodes()) {
             RaftAccess replica = machine.apply(node);
-            cluster.await("the timer", () -> !state(replica).contains(Ledger.DUE));
+            awaitTimer(replica);
             assertThat(state(replica)).as("the state at %s", node.id()).isEqualTo(model.state());
             checkReport(replica);
             replicas.add(replica);
@@ -121,6 +123,10 @@ final class LedgerWorkload implements Workload {
         assertThat(commands.result(read(access, Ledger.REPORT).result()))
                 .as("the answer in two steps")
                 .isEqualTo(model.state());
+    }
+
+    private void awaitTimer(RaftAccess access) {
+        cluster.await("the timer", () -> !state(access).contains(Ledger.DUE));
     }
 
     private String state(RaftAccess access) {
