@@ -1,6 +1,6 @@
 package io.raftkit.runtime;
 
-import io.raftkit.runtime.node.DefaultMethods;
+import io.raftkit.runtime.node.OptionalMethods;
 import io.raftkit.spi.StateMachine;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,8 +25,8 @@ final class HiddenCaptures {
         if (!seen.add(layer)) {
             return false;
         }
-        boolean hasMethod = !DefaultMethods.isInherited(layer, "captureQuery");
-        List<?> wrapped = DefaultMethods.wrappedBy(layer);
+        boolean hasMethod = !OptionalMethods.isInherited(layer, "captureQuery");
+        List<?> wrapped = OptionalMethods.wrappedBy(layer);
         boolean captures = wrapped.isEmpty() && hasMethod;
         for (Object inner : wrapped) {
             captures |= captures(inner);

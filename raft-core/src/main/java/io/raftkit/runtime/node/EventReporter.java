@@ -131,7 +131,7 @@ public final class EventReporter implements RiskSource {
 
     /** Reports that this leader has applied an entry of its term. */
     public void leaderReady(long term) {
-        if (!DefaultMethods.isInherited(listener, "leaderReady")) {
+        if (!OptionalMethods.isInherited(listener, "leaderReady")) {
             callListener(() -> {
                 if (announcedTerm == term) { // otherwise the end of the leadership has overtaken this event
                     listener.leaderReady(term);

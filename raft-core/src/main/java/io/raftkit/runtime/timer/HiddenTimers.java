@@ -2,7 +2,7 @@ package io.raftkit.runtime.timer;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
-import io.raftkit.runtime.node.DefaultMethods;
+import io.raftkit.runtime.node.OptionalMethods;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.TimerSource;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ record HiddenTimers(Object wrapper, TimerSource<?> inner) implements TimerSource
     }
 
     private static void search(Object layer, Set<Object> seen, List<HiddenTimers> found) {
-        boolean hides = DefaultMethods.isInherited(layer, "nextTimer");
-        for (Object each : DefaultMethods.wrappedBy(layer)) {
+        boolean hides = OptionalMethods.isInherited(layer, "nextTimer");
+        for (Object each : OptionalMethods.wrappedBy(layer)) {
             if (each instanceof TimerSource<?> inner && seen.add(inner)) {
                 if (hides) {
                     found.add(new HiddenTimers(layer, inner));

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Tells which optional methods an object of the application implements. */
-public final class DefaultMethods {
-    private DefaultMethods() {}
+public final class OptionalMethods {
+    private OptionalMethods() {}
 
     /** Whether {@code target} has left the method with this name to the interface of RaftKit that declares it. */
     public static boolean isInherited(Object target, String name) {
