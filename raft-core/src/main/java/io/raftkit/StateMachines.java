@@ -62,8 +62,8 @@ import java.util.Set;
  * <p><b>One that is only left out is not removed.</b> The node refuses its requests and reports a risk. It keeps the
  * state, and up to 16 MiB of missed commands and ended sessions, on the heap and in its snapshots. A node that has the
  * state machine, with the same {@code since} as before, applies those when it restores such a snapshot; it stops if some
- * were not kept. Their events are not published, and sessions still have a refusal as their result. Sessions that end
- * before the first command or snapshot with its name are not kept.
+ * were not kept. Their events are not published, and their results are lost (below level 3: refusals). Sessions that
+ * end before the first command or snapshot with its name are not kept.
  *
  * <p><b>Renaming and reordering are not possible.</b> A node stops at a snapshot whose first state machine is not its
  * own first, or that has an unknown one in place of one without an application version, unless you call {@link
@@ -200,6 +200,9 @@ public final class StateMachines implements StateMachine {
         Part part = parts.get(address);
         if (part == null) {
             absent.missCommand(context, address, command);
+            if (absent.countsElsewhere(context)) {
+                return Address.LOST;
+            }
         }
         if (part == null || !part.isInForce(context)) {
             // The text must not depend on whether this server knows the name: sessions store it.
@@ -368,7 +371,7 @@ public final class StateMachines implements StateMachine {
                     + " on: replace this member, and each one that has run without it. If all have, restore a backup,"
                     + " or accept the loss with StateMachines.restoredByName()");
         }
-        for (AbsentPart.Missed entry : carried.missed()) {
+        carried.replay(entry -> {
             ApplyContext context = entry.context();
             Bytes command = entry.command();
             if (context.features() >= Levels.REVISED_RULES) {
@@ -379,7 +382,7 @@ public final class StateMachines implements StateMachine {
             } else if (part.isInForce(context)) {
                 applyTo(part, context, command);
             }
-        }
+        });
     }
 
     /** Restores the state machines that a snapshot has, and removes them from {@code lacking}. */

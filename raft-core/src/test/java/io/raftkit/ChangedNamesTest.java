@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.ResultLostException;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.Codec;
 import io.raftkit.typed.JsonCodec;
@@ -217,6 +219,26 @@ class ChangedNamesTest {
         assertThat(cluster.node("n1").risks().toString()).doesNotContain("lacks the state machine");
         snapshotAndRestart("n1", named("a", "b", 0));
         assertThat(read(machine("n1", "b"))).isEqualTo("123");
+    }
+
+    @Test
+    void aLeaderWithoutTheStateMachineDoesNotCallAnAppliedCommandRefused() {
+        features = Levels.NEWEST;
+        startAll(() -> named("a", "b", 0));
+        restart("n1", StateMachines.of("a", new Text()));
+        var command = cluster.get(Session.open(machine("n2", "b"))).prepare(Bytes.utf8("1"));
+        lead("n1");
+        assertThatThrownBy(() -> cluster.get(command.propose())).hasRootCauseInstanceOf(ResultLostException.class);
+        snapshotAndRestart("n1", named("a", "b", 0));
+        lead("n1");
+
+        assertThatThrownBy(() -> cluster.get(Session.ask(machine("n1", "b"), command.handle(), Duration.ofSeconds(5))))
+                .hasRootCauseInstanceOf(ResultLostException.class);
+        assertThat(read(machine("n1", "b"))).isEqualTo("1");
+    }
+
+    private void lead(String id) {
+        cluster.get(cluster.leader().administration().transferLeadership(NodeId.of(id)));
     }
 
     record Note(String text) {}

@@ -3,6 +3,7 @@ package io.raftkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.Text;
 import io.raftkit.machines.AbsentParts;
 import io.raftkit.machines.Address;
@@ -12,6 +13,10 @@ import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.Protocol;
+import io.raftkit.typed.Since;
+import io.raftkit.typed.SnapshotVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -233,5 +238,30 @@ class SharedSnapshotsTest {
         });
         write(all, "b", "two");
         assertThat(read(all, "b")).containsExactly("two");
+    }
+
+    @Test
+    void aDeclaredStateReturnsAfterAnAbsenceAndIsResetToItsInitialValue() throws IOException {
+        record Limits(long count, @Since(2) long limit) {}
+        Holder<Limits> holder = new Holder<>(new Limits(0, 100)) {
+            @Override
+            public String apply(ApplyContext context, String command) {
+                set(new Limits(get().count() + 1 + SnapshotVersion.inForce().orElse(0), get().limit()));
+                return "";
+            }
+        };
+        StateMachines both = StateMachines.of("a", new Text())
+                .and("b", new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT).stateMachine(holder));
+        StateMachines lacking = StateMachines.of("a", new Text());
+        write(lacking, "b", "missed");
+
+        new SnapshotScope(1, 2, Map.of()).run(() -> restored(both, lacking));
+        assertThat(holder.get()).isEqualTo(new Limits(1, 100));
+        new SnapshotScope(1, 2, Map.of()).run(() -> restored(lacking, both));
+        write(lacking, "b", "missed");
+        new SnapshotScope(2, 2, Map.of()).run(() -> restored(both, lacking));
+        assertThat(holder.get()).isEqualTo(new Limits(2, 100));
+        new SnapshotScope(2, 2, Map.of()).run(() -> restored(both, StateMachines.of("a", new Text())));
+        assertThat(holder.get()).isEqualTo(new Limits(0, 100));
     }
 }

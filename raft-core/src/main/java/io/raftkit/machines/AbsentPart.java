@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The last state of a state machine that this server lacks, and the entries that it has missed since then. */
@@ -86,7 +87,15 @@ public final class AbsentPart {
         this.version = version;
     }
 
-    public List<Missed> missed() {
+    /** Passes on the missed entries, outside the scope of the snapshot as on the other members. */
+    public void replay(Consumer<Missed> applier) {
+        SnapshotScope.outside(() -> {
+            missed.forEach(applier);
+            return this;
+        });
+    }
+
+    private List<Missed> missed() {
         return List.copyOf(missed);
     }
 
@@ -126,7 +135,7 @@ public final class AbsentPart {
         if (scope == null) {
             machine.restore(source);
         } else {
-            new SnapshotScope(version, scope.ownVersion(), scope.recorded()).restore(machine, source);
+            new SnapshotScope(version, scope.ownVersion(), scope.recorded(), scope.features()).restore(machine, source);
         }
     }
 

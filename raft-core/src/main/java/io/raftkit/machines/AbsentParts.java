@@ -3,11 +3,13 @@ package io.raftkit.machines;
 import io.raftkit.machines.AbsentPart.Missed;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.StateMachine.Checked;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -38,6 +40,7 @@ public final class AbsentParts implements RiskSource {
     private final Predicate<Address> isRemoved;
     private final Map<Address, AbsentPart> parts = new LinkedHashMap<>();
     private volatile List<Risk> risks = List.of();
+    private volatile boolean areNamesChecked;
 
     public AbsentParts(Predicate<Address> isRemoved) {
         this.isRemoved = isRemoved;
@@ -50,6 +53,15 @@ public final class AbsentParts implements RiskSource {
     /** Whether a state machine is known to be absent, or removed. */
     public boolean knows(Address address) {
         return parts.containsKey(address) || isRemoved.test(address);
+    }
+
+    void namesAreChecked() {
+        areNamesChecked = true;
+    }
+
+    /** Whether the member that admitted a command had its state machine in force, and so has applied it. */
+    public boolean countsElsewhere(ApplyContext context) {
+        return context.features() >= Levels.SHAPES && (areNamesChecked || context.checked() != Checked.NO);
     }
 
     /** Keeps a command for a state machine that this server lacks. */

@@ -1,6 +1,7 @@
 package io.raftkit.machines;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.ResultLostException;
 import io.raftkit.model.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,10 @@ public record Address(Bytes header) {
 
     private static final byte REFUSED = 0;
     private static final byte APPLIED = 1;
+
+    /** The answer of a member without the state machine. Earlier clients take it for a refusal, and show its text. */
+    public static final Bytes LOST =
+            refused("the command was applied, but its result is lost: the leader lacked the state machine");
 
     public static Address of(String name) {
         byte[] encoded = Bytes.utf8(name).toByteArray();
@@ -124,6 +129,9 @@ public record Address(Bytes header) {
     }
 
     private static Bytes resultOfOneLevel(Bytes answer) {
+        if (answer.equals(LOST)) {
+            throw new ResultLostException(answer.slice(1).toUtf8());
+        }
         if (!isApplied(answer)) {
             throw new InvalidRequestException(
                     answer.isEmpty()

@@ -50,6 +50,9 @@ public final class Names implements RiskSource {
     public Names(StateMachine machine, List<Parts> visible, boolean mayHide) {
         this.machine = machine;
         this.visible = List.copyOf(visible);
+        if (visible.size() == 1) { // nested names are not checked
+            visible.get(0).namesAreChecked();
+        }
         if (!visible.isEmpty() || !mayHide) {
             exist = !visible.isEmpty();
         }

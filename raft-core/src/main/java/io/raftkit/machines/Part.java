@@ -3,6 +3,7 @@ package io.raftkit.machines;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
+import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -10,6 +11,7 @@ import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.TimerSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -34,7 +36,7 @@ public final class Part implements RiskSource {
     private boolean isChanged;
     private volatile List<Risk> risks = List.of();
 
-    /** The state before the first change; null until then, or if it could not be captured. */
+    /** The state before the first change; null until then, or if it could not be captured. In no scope. */
     private @Nullable Bytes initial;
 
     private Part(Address address, StateMachine machine, int since, boolean isFirst) {
@@ -74,7 +76,10 @@ public final class Part implements RiskSource {
     /** The state machine, for a call that may change it. */
     public StateMachine toChange() {
         if (!isChanged && !isFirst && initial == null) {
-            initial = captureInitial();
+            SnapshotScope.outside(() -> {
+                initial = captureInitial();
+                return machine;
+            });
         }
         isChanged = true;
         return machine;
@@ -116,7 +121,11 @@ public final class Part implements RiskSource {
     /** Returns the state machine to its initial state. */
     public void reset() throws IOException {
         if (isChanged && initial != null) {
-            machine.restore(initial.asInputStream());
+            InputStream state = initial.asInputStream();
+            SnapshotScope.outside(() -> {
+                machine.restore(state);
+                return machine;
+            });
             isChanged = false;
         } else if (isChanged) {
             String problem = "the snapshot lacks the state machine " + address.name()

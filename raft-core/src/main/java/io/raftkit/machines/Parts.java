@@ -17,9 +17,9 @@ public final class Parts extends AbstractList<StateMachine> implements RiskSourc
     private final StateMachine owner;
     private final List<Part> parts;
     private final Runnable share;
-    private final RiskSource absent;
+    private final AbsentParts absent;
 
-    public Parts(StateMachine owner, Collection<Part> parts, Runnable share, RiskSource absent) {
+    public Parts(StateMachine owner, Collection<Part> parts, Runnable share, AbsentParts absent) {
         this.owner = owner;
         this.parts = List.copyOf(parts);
         this.share = share;
@@ -62,6 +62,11 @@ public final class Parts extends AbstractList<StateMachine> implements RiskSourc
         Map<String, StateMachine> named = new LinkedHashMap<>();
         parts.forEach(part -> named.put(part.address().name(), part.machine()));
         return named;
+    }
+
+    /** Notes that nodes keep commands for unknown names out of the log. */
+    void namesAreChecked() {
+        absent.namesAreChecked();
     }
 
     boolean hasInForce(Address address, int applicationVersion) {

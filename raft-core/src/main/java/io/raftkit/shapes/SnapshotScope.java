@@ -1,6 +1,7 @@
 package io.raftkit.shapes;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
@@ -16,9 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param versionInForce the application version in force at the snapshot's last entry
  * @param ownVersion the version of this node's application
  * @param recorded for each {@link Shaped#stateType}, the shape in force at that entry, if one is recorded
+ * @param features the feature level at that entry
  */
-public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, Bytes> recorded) {
+public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, Bytes> recorded, int features) {
     private static final ThreadLocal<@Nullable SnapshotScope> CURRENT = new ThreadLocal<>();
+
+    /** A scope at the newest feature level. */
+    public SnapshotScope(int versionInForce, int ownVersion, Map<Described, Bytes> recorded) {
+        this(versionInForce, ownVersion, recorded, Levels.NEWEST);
+    }
 
     /** Work on a snapshot. */
     public interface Work<T, E extends Exception> {
@@ -51,16 +58,25 @@ public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, B
 
     /** Restores a state in this scope. */
     public void restore(StateMachine machine, InputStream source) throws IOException {
-        run(() -> {
+        run(() -> ApplyScope.run(() -> {
             machine.restore(source);
             return source;
-        });
+        }));
     }
 
     /** Runs work in this scope. */
     public <T, E extends Exception> T run(Work<T, E> work) throws E {
+        return in(this, work);
+    }
+
+    /** Runs work that does not belong to this thread's snapshot. */
+    public static <T, E extends Exception> T outside(Work<T, E> work) throws E {
+        return in(null, work);
+    }
+
+    private static <T, E extends Exception> T in(@Nullable SnapshotScope scope, Work<T, E> work) throws E {
         SnapshotScope outer = CURRENT.get();
-        CURRENT.set(this);
+        CURRENT.set(scope);
         try {
             return work.run();
         } finally {

@@ -28,8 +28,8 @@ import java.lang.reflect.Type;
  * Outside commands, it is also ignored if your mapper or {@code ignoreUnknown = true} says so. While a node restores a
  * snapshot, it is also ignored if it is empty or the snapshot is of an earlier version, unless it looks renamed.
  *
- * <p>{@link #check} refuses a fraction for a whole number, which {@link #decode} cuts off. It is meant for commands
- * that are not in the log yet: do not call it in {@code apply}.
+ * <p>{@link #check} refuses a fraction for a whole number, which {@link #decode} cuts off. While a node applies a command,
+ * it accepts that too.
  *
  * <h2>Types that are refused</h2>
  *
@@ -42,7 +42,7 @@ import java.lang.reflect.Type;
  *   <li>An interface or abstract class that is not sealed: seal it, or use {@code @JsonTypeInfo}.
  *   <li>A class that Jackson cannot create: use a record or {@code @JsonCreator}.
  *   <li>A class with getters, but no field that Jackson can set: {@link #encode} refuses values that come back changed.
- *   <li>A {@code BitSet} with bits in a command: use {@code long[]}. Elsewhere it is written as Base64.
+ *   <li>A {@code BitSet} with bits in a command: use {@code long[]}. Elsewhere it keeps its bits.
  *   <li>A key of a map that cannot be created from a string: use a list of records, or give the key a {@code
  *       @JsonValue} and a constructor that takes it. A key with such a constructor, but with neither {@code @JsonValue}
  *       nor its own {@code toString()}, is refused only by {@link #encode}.

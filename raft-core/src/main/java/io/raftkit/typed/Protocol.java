@@ -9,6 +9,7 @@ import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.typed.json.Writing;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -103,6 +104,14 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
             RaftAccess access, Supplier<CompletableFuture<Session>> opener) {
         return RequestFuture.map(
                 opener.get(), first -> new TypedClient<>(this, access, new Sessions(access, opener, first)));
+    }
+
+    /**
+     * Encodes a command, for a client that proposes bytes. Unlike the codec alone, whose bytes may be stored keys, this
+     * also leaves out empty collections with {@link Since}, so that earlier versions can read the command.
+     */
+    public Bytes command(C command) {
+        return Writing.COMMAND.run(() -> commands.encode(command));
     }
 
     /**

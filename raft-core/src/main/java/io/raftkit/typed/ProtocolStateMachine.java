@@ -1,6 +1,7 @@
 package io.raftkit.typed;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
 import io.raftkit.shapes.CommandProbe;
@@ -9,7 +10,7 @@ import io.raftkit.shapes.Shaped;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.typed.json.Omissions;
+import io.raftkit.typed.json.Writing;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -81,7 +82,9 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     /** The state has changed by now, so a result that cannot be encoded is neither a refusal nor a reason to stop. */
     private Bytes answer(ApplyContext context, R result) {
         try {
-            return Omissions.ofResult(() -> done(protocol.results(), result));
+            return context.features() >= Levels.SHAPES
+                    ? done(protocol.results(), result)
+                    : Writing.EARLIER_RESULT.run(() -> done(protocol.results(), result));
         } catch (RuntimeException | StackOverflowError e) {
             if (Long.bitCount(++lostResults) == 1) { // the 1st, 2nd, 4th, ..
                 LOG.warn(
@@ -133,7 +136,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public Optional<TimedCommand<Bytes>> nextTimer() {
-        return machine.nextTimer().map(timer -> commands.exclusively(() -> timer.map(protocol.commands()::encode)));
+        return machine.nextTimer().map(timer -> commands.exclusively(() -> timer.map(protocol::command)));
     }
 
     @Override

@@ -31,7 +31,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
 
     /** Proposes a command. See {@link Session#propose}. */
     public CompletableFuture<R> propose(C command) {
-        Bytes encoded = protocol.commands().encode(command);
+        Bytes encoded = protocol.command(command);
         return result(sessions.submit(encoded, null, (session, waited) -> session.propose(encoded)));
     }
 
@@ -40,7 +40,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * Session#propose(Bytes, Duration)}.
      */
     public CompletableFuture<R> propose(C command, Duration maxWait) {
-        Bytes encoded = protocol.commands().encode(command);
+        Bytes encoded = protocol.command(command);
         return result(sessions.submit(
                 encoded, maxWait, (session, waited) -> session.propose(encoded, maxWait.minus(waited))));
     }
@@ -50,7 +50,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * Stop a bulk load at the first future that fails: after an expiry, later commands go into a new session.
      */
     public CompletableFuture<R> proposeWhenRoom(C command) throws InterruptedException {
-        return result(sessions.proposeWhenRoom(protocol.commands().encode(command)));
+        return result(sessions.proposeWhenRoom(protocol.command(command)));
     }
 
     /**
@@ -58,7 +58,7 @@ public final class TypedClient<C, Q, R> implements AutoCloseable {
      * session. See {@link Session#prepare}.
      */
     public CompletableFuture<PreparedCommand<R>> prepare(C command) {
-        Bytes encoded = protocol.commands().encode(command);
+        Bytes encoded = protocol.command(command);
         return sessions.submit(encoded, null, (session, waited) -> {
             CompletableFuture<PreparedCommand<R>> prepared = new RequestFuture<>(access.sessions()::isOwnThread);
             prepared.complete(typed(session.prepare(encoded)));

@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -164,5 +166,48 @@ class ChangedStateTest {
         machine.capture().close();
 
         assertThat(RiskSource.of(machine)).singleElement().asString().contains("wraps a DeclaredStateMachine");
+    }
+
+    @Test
+    void movedAndMergedFieldsAreConflicts() {
+        record Empty() {}
+        record Before(First one, Empty other) {}
+        record Moved(Empty one, First other) {}
+        record Two(long count, long total) {}
+        record Merged(@JsonAlias("count") long total) {}
+
+        assertThat(type(new Holder<>(new Moved(null, null)))
+                        .changesSince(type(new Holder<>(new Before(null, null))).shape()))
+                .anyMatch(change -> change.kind() == Change.Kind.CONFLICT);
+        assertThat(type(new Holder<>(new Merged(0)))
+                        .changesSince(type(new Holder<>(new Two(0, 0))).shape()))
+                .anyMatch(change -> change.kind() == Change.Kind.CONFLICT);
+    }
+
+    @Test
+    void addedCollectionsGetTheDefaultsOfTheirConstructor() throws IOException {
+        record Second(long count, Set<String> roles, Optional<String> unit, List<String> notes) {
+            Second {
+                roles = roles == null ? Set.of("d", "c", "b", "a") : roles;
+                unit = Objects.requireNonNullElse(unit, Optional.of("EUR"));
+                notes = List.copyOf(notes);
+            }
+        }
+        var second = new Holder<List<Second>>(List.of(new Second(5, null, null, List.of()))) {};
+        String replayed = second.get().toString();
+        List<Second> emptied = List.of(new Second(5, Set.of(), Optional.empty(), List.of()));
+
+        assertThat(second.read("[{\"count\":5}]")).hasToString(replayed);
+        assertThat(second.set(emptied).roundTrip()).isEqualTo(emptied);
+    }
+
+    @Test
+    void fieldThatIsAddedWithoutAHigherVersionKeepsItsInitialValue() throws IOException {
+        record Second(long count, @Since(1) long limit) {}
+        Holder<Second> second = new Holder<>(new Second(5, 100));
+        SnapshotScope scope =
+                new SnapshotScope(1, 1, Map.of(type(second), type(first).shape()));
+
+        assertThat(scope.run(second::roundTrip)).isEqualTo(new Second(5, 100));
     }
 }

@@ -175,4 +175,19 @@ class DeclaredStateTest {
 
         wrong.forEach(each -> assertThatThrownBy(() -> holder.read(each), each).isInstanceOf(IOException.class));
     }
+
+    @Test
+    void unchangedListInANestedRecordIsNotCopied() {
+        record Inner(List<String> names, long count) {
+            Inner {
+                names = List.copyOf(names);
+            }
+        }
+        record Outer(Inner inner) {}
+        Holder<Outer> holder = new Holder<>(new Outer(new Inner(List.of("a"), 0)));
+        List<String> names = holder.get().inner().names();
+
+        assertThat(holder.set(new Outer(new Inner(names, 1))).get().inner().names())
+                .isSameAs(names);
+    }
 }

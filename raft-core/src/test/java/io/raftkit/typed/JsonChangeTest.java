@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.model.Bytes;
-import io.raftkit.typed.json.Omissions;
+import io.raftkit.typed.json.Writing;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -160,9 +161,21 @@ class JsonChangeTest {
         Codec<New> codec = flavour.of(New.class);
         New paint = new New.Paint(Colour.RED, Map.of(), List.of());
 
-        assertThat(codec.check(codec.encode(paint))).isZero();
-        assertThat(codec.decode(codec.encode(paint))).isEqualTo(paint);
-        assertThat(Omissions.ofResult(() -> codec.encode(paint)).toUtf8()).contains("layers");
+        Bytes command = Ledger.protocol(codec).command(paint);
+        assertThat(codec.check(command)).isZero();
+        assertThat(codec.decode(command)).isEqualTo(paint);
+        assertThat(codec.encode(paint).toUtf8()).as("as a stored key").endsWith("\"layers\":[]}");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void storedValuesKeepTheirReleasedBytes(Flavour flavour) {
+        @JsonFormat(shape = JsonFormat.Shape.ARRAY)
+        record Pair(int a, @Since(2) int b) {}
+        record Key(@Since(2) Object any, Pair pair) {}
+
+        assertThat(flavour.of(Key.class).encode(new Key(Optional.empty(), new Pair(1, 0))))
+                .isEqualTo(json("{'any':null,'pair':[1,null]}"));
     }
 
     static final class Job {
@@ -180,6 +193,8 @@ class JsonChangeTest {
         job.retries = 0;
 
         assertThat(flavour.of(Job.class).encode(job)).isEqualTo(json("{'retries':0}"));
+        assertThat(Writing.EARLIER_RESULT.run(() -> flavour.of(Job.class).encode(job)))
+                .isEqualTo(json("{}"));
     }
 
     record Made(long amount, @Since(2) long fee) {

@@ -239,4 +239,20 @@ class JsonShapeTest {
                         "01 00000002 05 00044c697374 0000 00000001 0007636f6e74656e74 00 00000001 0000"
                                 + " 01 0003696e74 0003696e74 00000000"));
     }
+
+    @Test
+    void fieldThatMovesIntoANestedRecordIsAConflict() {
+        record Before(int amount, Shorter details) {}
+        record After(Deposit details) {}
+        record Unrelated<A, B>(A one, B other) {}
+
+        assertThat(kinds(described(JsonCodec.of(Before.class)), JsonCodec.of(After.class)))
+                .contains(CONFLICT);
+        assertThat(kinds(described(JsonCodec.of(After.class)), JsonCodec.of(Before.class)))
+                .contains(CONFLICT);
+        assertThat(kinds(
+                        described(JsonCodec.of(new GenericType<Unrelated<Deposit, Shorter>>() {})),
+                        JsonCodec.of(new GenericType<Unrelated<Shorter, Deposit>>() {})))
+                .containsOnly(LOST_FIELD, ADDITION);
+    }
 }

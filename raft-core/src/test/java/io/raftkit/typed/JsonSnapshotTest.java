@@ -4,8 +4,14 @@ import static io.raftkit.typed.JsonChangeTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.raftkit.fixtures.Text;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.shapes.SnapshotScope;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -79,12 +85,24 @@ record JsonSnapshotTest(Flavour flavour) {
     }
 
     @Test
+    void keyThatEarlierReleasesCannotRestoreWaitsForTheFeatureLevel() {
+        Codec<Map<String, String>> codec = flavour.of(new GenericType<Map<String, String>>() {});
+        SnapshotScope mixed = new SnapshotScope(1, 1, Map.of(), Levels.REVISED_RULES);
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> mixed.run(() -> codec.encode(Map.of("x".repeat(60_000), ""))));
+    }
+
+    @Test
     void bitsComeBackFromAStateAndAreRefusedInACommand() {
         Codec<Hall> codec = flavour.of(Hall.class);
         Hall hall = new Hall(BitSet.valueOf(new long[] {128, 1}));
         Bytes released = json("{'booked':{'empty':false}}");
 
         assertThat(codec.decode(codec.encode(hall))).isEqualTo(hall);
+        assertThat(codec.encode(hall))
+                .as("0.3.0 skips this field")
+                .isEqualTo(json("{'booked':{'empty':'gAAAAAAAAAAB'}}"));
         assertThat(Flavour.command(codec, released)).isEqualTo(new Hall(new BitSet()));
         for (Bytes command : List.of(codec.encode(hall), released)) {
             assertThatIllegalArgumentException()
@@ -110,5 +128,47 @@ record JsonSnapshotTest(Flavour flavour) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.encode(tally))
                 .withMessageContainingAll("Tally", "come back empty");
+    }
+
+    @Test
+    void keysThatARestoreStoresHaveTheirUsualBytes() throws IOException {
+        Codec<LaterJob> codec = flavour.of(LaterJob.class);
+        LaterJob key = new LaterJob("a", null, null);
+        Text store = new Text() {
+            @Override
+            public void restore(InputStream source) {
+                replace(codec.encode(key).toUtf8());
+            }
+        };
+
+        UPGRADED_NODE.restore(store, InputStream.nullInputStream());
+
+        assertThat(store.text()).isEqualTo(codec.encode(key).toUtf8());
+    }
+
+    @Test
+    void fieldThatOtherObjectsHaveIsNoSignOfARename() {
+        Bytes stored = json("[{'memo':'b'},{'id':'a','memo':'c'}]");
+
+        assertThat(UPGRADED_NODE.run(() -> flavour.of(Job[].class).decode(stored)))
+                .hasSize(2);
+    }
+
+    @Test
+    void leniencyHidesNoRename() {
+        @JsonIgnoreProperties(ignoreUnknown = true)
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        record Account(long cents, String note) {}
+        Codec<Map<String, Account>> codec = flavour.of(new GenericType<Map<String, Account>>() {});
+        Bytes renamed = json("{'a':{'amount':0},'b':{'amount':5}}");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> UPGRADED_NODE.run(() -> codec.decode(renamed)))
+                .withMessageContainingAll("Account.amount", "gained cents.");
+        assertThat(UPGRADED_NODE.run(() -> codec.decode(json("{'a':{'cents':5,'memo':'x'}}"))))
+                .hasSize(1);
+        assertThat(OLD_NODE.run(() -> codec.decode(renamed)))
+                .as("a later version may have written it")
+                .hasSize(2);
     }
 }

@@ -3,7 +3,11 @@ package io.raftkit.typed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.core.Version;
 import io.raftkit.StateMachines;
+import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualCluster;
+import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -169,5 +173,39 @@ class RecordedShapesTest extends DepositVersions {
         begin(GIFT, new WithGift.GiftDeposit());
 
         assertThatThrownBy(() -> restart("n3", RENAMED, 2)).hasMessageContaining("cents");
+    }
+
+    @Test
+    void checkInsideApplyAcceptsACommittedFraction() {
+        Codec<Long> codec = JsonCodec.of(Long.class);
+        cluster.start(
+                "n1",
+                builder -> builder.members(List.of(VirtualCluster.endpoint("n1")))
+                        .stateMachine(new Text() {
+                            @Override
+                            public Bytes apply(ApplyContext context, Bytes command) {
+                                return Bytes.utf8(codec.check(command) + " " + codec.decode(command));
+                            }
+                        }));
+        cluster.awaitLeaderOtherThan("none");
+
+        assertThat(cluster.text(cluster.leader().propose(Bytes.utf8("5.99")))).isEqualTo("0 5");
+    }
+
+    @Test
+    void newListThatDefaultsToEmptyPassesDuringTheUpgrade() {
+        record Plain(long amount) {}
+        record Tagged(long amount, @Since(2) List<String> tags) {
+            Tagged {
+                tags = tags == null ? List.of() : tags;
+            }
+        }
+        Version<Tagged> tagged = new Version<>(Tagged.class, Tagged::amount);
+        startAll(new Version<>(Plain.class, Plain::amount), 1);
+        restart("n1", tagged, 2);
+
+        propose("n1", tagged, new Tagged(5, List.of()));
+
+        assertAllHave(5);
     }
 }

@@ -32,13 +32,17 @@ import org.jspecify.annotations.Nullable;
 public final class PersistentMap<K extends Comparable<? super K>, V> implements Iterable<Map.Entry<K, V>> {
     private final @Nullable Node<K, V> root;
 
-    private PersistentMap(@Nullable Node<K, V> root) {
+    /** Whether it is part of a declared state, or derived from such a map. */
+    private final boolean isDeclared;
+
+    private PersistentMap(@Nullable Node<K, V> root, boolean isDeclared) {
+        this.isDeclared = isDeclared;
         this.root = root;
     }
 
     /** An empty map. */
     public static <K extends Comparable<? super K>, V> PersistentMap<K, V> empty() {
-        return new PersistentMap<>(null);
+        return new PersistentMap<>(null, false);
     }
 
     /** The number of keys. */
@@ -82,12 +86,12 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
 
     /** Returns a map in which {@code key} has {@code value}. */
     public PersistentMap<K, V> with(K key, V value) {
-        return new PersistentMap<>(with(root, key, value));
+        return new PersistentMap<>(with(root, key, value), isDeclared);
     }
 
     /** Returns a map without {@code key}, or this map if it does not contain the key. */
     public PersistentMap<K, V> without(K key) {
-        return get(key) == null ? this : new PersistentMap<>(without(root, key));
+        return get(key) == null ? this : new PersistentMap<>(without(root, key), isDeclared);
     }
 
     /** The entries, sorted by key. */
@@ -96,11 +100,14 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         return new InOrder<>(root);
     }
 
-    /** Whether the other is a {@code PersistentMap} with equal entries. */
+    /**
+     * Maps of a declared state, and those derived from them, are equal if their entries are. Any other map is equal
+     * only to itself, as in earlier releases: their commands must replay alike.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
-        if (!(other instanceof PersistentMap<?, ?> map) || map.size() != size()) {
-            return false;
+        if (!(other instanceof PersistentMap<?, ?> map) || !isDeclared || !map.isDeclared || map.size() != size()) {
+            return this == other;
         }
         if (map.root == root) {
             return true;
@@ -116,6 +123,9 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
 
     @Override
     public int hashCode() {
+        if (!isDeclared) {
+            return System.identityHashCode(this);
+        }
         int sum = 0;
         for (Map.Entry<K, V> entry : this) {
             sum += entry.hashCode();
@@ -125,6 +135,9 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
 
     @Override
     public String toString() {
+        if (!isDeclared) {
+            return super.toString();
+        }
         StringJoiner text = new StringJoiner(", ", "{", "}");
         forEach(entry -> text.add(entry.toString()));
         return text.toString();
@@ -133,7 +146,7 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
     /** Replaces keys and values by their immutable equivalents. Visits only what has changed since the last call. */
     PersistentMap<K, V> frozen(UnaryOperator<K> keys, UnaryOperator<V> values) {
         Node<K, V> frozen = frozen(root, keys, values);
-        return frozen == root ? this : new PersistentMap<>(frozen);
+        return frozen == root && isDeclared ? this : new PersistentMap<>(frozen, true);
     }
 
     @SuppressWarnings("ReferenceEquality") // a frozen copy is equal to its original

@@ -20,6 +20,7 @@ import io.raftkit.runtime.version.Declaration;
 import io.raftkit.runtime.version.Declarations;
 import io.raftkit.runtime.version.OwnShapes;
 import io.raftkit.session.SessionRequest;
+import io.raftkit.shapes.ApplyScope;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
@@ -188,7 +189,8 @@ public final class ReplicatedState {
     private Bytes apply(ApplyContext context, Bytes command) {
         hasContent = true;
         application.names().requireToApply(context, command);
-        Bytes result = Objects.requireNonNull(machine.apply(context, command), "StateMachine.apply returned null");
+        Bytes result = Objects.requireNonNull(
+                ApplyScope.run(() -> machine.apply(context, command)), "StateMachine.apply returned null");
         checksums.addResult(machine, command, result); // not a session's answer, which may be another version's
         return result;
     }

@@ -202,6 +202,10 @@ public final class OwnShapes {
                 layer.types().stateType().ifPresent(type -> recorded.put(type, shape));
             }
         }
-        return new SnapshotScope(levels.application(), Math.max(levels.application(), declaration.version()), recorded);
+        return new SnapshotScope(
+                levels.application(),
+                Math.max(levels.application(), declaration.version()),
+                recorded,
+                levels.features());
     }
 }

@@ -5,26 +5,35 @@ import java.util.BitSet;
 import java.util.Map;
 
 /**
- * A {@link BitSet} as Base64. Jackson writes only whether it is empty, and 0.3.0 reads that as an empty set. Commands
- * must be read alike by all releases, so they cannot have bits.
+ * A {@link BitSet} as {@code {"empty":true}}, or with Base64 in place of true. 0.3.0 writes only that flag, and skips
+ * it whatever its value. Commands must be read alike by all releases, so they cannot have bits.
  */
 final class BitSets {
-    private static final Map<String, Boolean> EMPTY = Map.of("empty", true);
+    private static final String FIELD = "empty";
 
     private BitSets() {}
 
     static Object write(BitSet bits) {
-        return bits.isEmpty() ? EMPTY : Base64.getEncoder().encodeToString(bits.toByteArray());
+        if (bits.isEmpty() || Writing.EARLIER_RESULT.isCurrent()) {
+            return Map.of(FIELD, bits.isEmpty());
+        }
+        if (Writing.COMMAND.isCurrent()) {
+            throw refusal();
+        }
+        return Map.of(FIELD, Base64.getEncoder().encodeToString(bits.toByteArray()));
     }
 
     static BitSet read(Object json) {
-        if (json instanceof String text && !CommandScope.isEntered()) {
-            return BitSet.valueOf(Base64.getDecoder().decode(text));
+        if (!(json instanceof Map<?, ?> fields) || (CommandScope.isCheck() && !fields.equals(Map.of(FIELD, true)))) {
+            throw refusal();
         }
-        if (json instanceof Map<?, ?> && (!CommandScope.isCheck() || json.equals(EMPTY))) {
-            return new BitSet();
-        }
-        throw new IllegalArgumentException(
-                "a BitSet is Base64, and must be empty in a command: use a long[] or a Set<Integer> there");
+        return fields.get(FIELD) instanceof String text && !CommandScope.isEntered()
+                ? BitSet.valueOf(Base64.getDecoder().decode(text))
+                : new BitSet();
+    }
+
+    private static IllegalArgumentException refusal() {
+        return new IllegalArgumentException(
+                "a BitSet is an object, and must be empty in a command: use a long[] or a Set<Integer> there");
     }
 }

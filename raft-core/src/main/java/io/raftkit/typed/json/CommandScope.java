@@ -1,5 +1,6 @@
 package io.raftkit.typed.json;
 
+import io.raftkit.shapes.ApplyScope;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +23,9 @@ public final class CommandScope {
         return enter(Purpose.READ, decoder);
     }
 
-    /** Runs code that checks a command before the log, which may refuse more than a replay. */
+    /** Runs code that checks a command. That may refuse more than a replay, unless it is part of one. */
     public static <T> T check(Supplier<T> decoder) {
-        return isEntered() ? decoder.get() : enter(Purpose.CHECK, decoder);
+        return isEntered() ? decoder.get() : enter(ApplyScope.isEntered() ? Purpose.READ : Purpose.CHECK, decoder);
     }
 
     private static <T> T enter(Purpose purpose, Supplier<T> decoder) {

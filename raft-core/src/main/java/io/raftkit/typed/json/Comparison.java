@@ -18,6 +18,11 @@ final class Comparison {
     private final boolean isState;
     private final Set<List<Node>> visited = new HashSet<>();
     private final Set<Change> changes = new LinkedHashSet<>();
+    private final List<Field> lostFields = new ArrayList<>();
+    private final List<Field> gainedFields = new ArrayList<>();
+
+    /** A name in a record of the later schema. */
+    private record Field(Node owner, String name) {}
 
     private Comparison(Schema earlier, Schema later, boolean isState) {
         this.isState = isState;
@@ -32,6 +37,7 @@ final class Comparison {
     static List<Change> of(Schema earlier, Schema later, boolean isState) {
         Comparison comparison = new Comparison(earlier, later, isState);
         comparison.compare(earlier.root(), later.root(), "the value");
+        comparison.lostFields.forEach(comparison::findMove);
         return List.copyOf(comparison.changes);
     }
 
@@ -114,6 +120,14 @@ final class Comparison {
             List<String> names = namesOf(now, name);
             if (isField(now, name) && names.stream().noneMatch(each -> isField(old, each))) {
                 gained.add(name);
+                gainedFields.add(new Field(now, name));
+            }
+            if (isState
+                    && now.kind() == Kind.RECORD
+                    && names.stream().filter(each -> isField(old, each)).count() > 1) {
+                add(
+                        Change.Kind.CONFLICT,
+                        part(now, name) + " would read several stored fields: " + names + ". Remove its @JsonAlias");
             }
             if (part.role() == Role.REQUIRED && names.stream().noneMatch(each -> old.has(each, Role.REQUIRED))) {
                 add(Change.Kind.LOST_VALUE, "a value without " + part(now, name));
@@ -164,9 +178,30 @@ final class Comparison {
             add(Change.Kind.IGNORED_FIELD, part(now, name));
         } else if (gained.isEmpty()) {
             add(Change.Kind.LOST_FIELD, part(now, name));
+            lostFields.add(new Field(now, name));
         } else {
             add(Change.Kind.CONFLICT, rename(now.name(), name, gained));
         }
+    }
+
+    /** Commands are independent of each other, so there a field moves only between a record and one inside it. */
+    private void findMove(Field lost) {
+        for (Field gained : gainedFields) {
+            if (gained.owner.kind() == Kind.RECORD
+                    && gained.name.equals(lost.name)
+                    && (isState || contains(lost.owner, gained.owner) || contains(gained.owner, lost.owner))) {
+                add(
+                        Change.Kind.CONFLICT,
+                        part(lost.owner, lost.name) + " seems to have moved to " + gained.owner.name()
+                                + ", but its old values do not move. Keep both fields. If it was removed, put"
+                                + " @JsonIgnoreProperties(\"" + lost.name + "\") on " + lost.owner.name());
+            }
+        }
+    }
+
+    private boolean contains(Node outer, Node inner) {
+        return outer.parts().keySet().stream()
+                .anyMatch(name -> later.typeOf(outer, name).equals(inner));
     }
 
     private void add(Change.Kind kind, String text) {

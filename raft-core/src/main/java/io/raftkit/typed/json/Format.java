@@ -36,10 +36,10 @@ final class Format<T> {
     private final @Nullable Mapper withGetters;
 
     private final Map<Class<?>, Set<String>> written = new ConcurrentHashMap<>();
-    private volatile @Nullable Schema schema;
+    private @Nullable Schema schema;
 
-    /** A value, and the application version that it needs. */
-    record Read<T>(T value, int version) {}
+    /** A value, the application version that it needs, and whether a strict format has read it. */
+    record Read<T>(T value, int version, boolean isStrict) {}
 
     Format(Type type, Mapper legacy, Additions additions) {
         this.type = type;
@@ -59,7 +59,8 @@ final class Format<T> {
         }
     }
 
-    Schema schema() {
+    /** Always the same object. */
+    synchronized Schema schema() {
         Schema known = schema;
         if (known == null) {
             known = SchemaAnalysis.of(type, mapper, this::writtenNames);
@@ -76,7 +77,7 @@ final class Format<T> {
         if (!unreadable.isEmpty() && readOrNull(encoded) == null) {
             throw unwritable(String.join(". ", unreadable), null);
         }
-        if (!hollow.isEmpty() && !comesBack(value)) {
+        if (!hollow.isEmpty() && !Writing.EARLIER_RESULT.isCurrent() && !comesBack(value)) {
             throw unwritable(
                     "Jackson cannot set the fields of " + String.join(", ", hollow)
                             + ", which would come back empty. Use a record, or add setters or a @JsonCreator",
@@ -153,17 +154,19 @@ final class Format<T> {
     }
 
     /** What this format loses of a value. */
-    Losses losses(Bytes encoded) {
-        try {
-            Tree tree = mapper.parse(encoded);
-            return withEnoughStack(encoded, () -> new Losses(tree, schema(), schema()));
-        } catch (JsonFailure e) {
-            throw unreadable(e.getMessage(), e.getCause());
-        }
+    Losses losses(Bytes encoded, Tree.Builder builder) {
+        return withEnoughStack(encoded, () -> {
+            try {
+                return new Losses(mapper.parse(encoded, builder), schema(), schema());
+            } catch (JsonFailure e) {
+                throw unreadable(e.getMessage(), e.getCause());
+            }
+        });
     }
 
     void refuseFractions(Bytes encoded) {
-        Set<String> places = mayHaveFraction(encoded) ? losses(encoded).fractions() : Set.of();
+        Set<String> places =
+                mayHaveFraction(encoded) ? losses(encoded, new Tree.Builder()).fractions() : Set.of();
         if (!places.isEmpty()) {
             throw unreadable(String.join(" and ", places) + " must be a whole number", null);
         }
@@ -215,7 +218,7 @@ final class Format<T> {
         try {
             Reading reading = new Reading(this::writtenNames, ignores);
             T value = present(reading.read(mapper, type, encoded));
-            return new Read<>(value, reading.version());
+            return new Read<>(value, reading.version(), isStrict);
         } catch (JsonFailure e) {
             throw unreadable(e.getMessage(), e.getCause());
         }

@@ -190,9 +190,8 @@ public final class Jackson2Mapper extends Mapper {
     }
 
     @Override
-    Tree parse(Bytes encoded) throws JsonFailure {
+    Tree parse(Bytes encoded, Tree.Builder builder) throws JsonFailure {
         try (JsonParser in = parser(encoded)) {
-            Tree.Builder builder = new Tree.Builder();
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
                 Tree whole = builder.add(token.name(), in.getText());
                 if (whole != null) {

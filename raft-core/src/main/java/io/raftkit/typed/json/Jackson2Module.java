@@ -217,7 +217,7 @@ final class Jackson2Module extends SimpleModule {
                                         type.getBeanClass(),
                                         field.getName(),
                                         version,
-                                        field.getType().isPrimitive()));
+                                        field.getType().getRawClass()));
             });
             return fields;
         }
@@ -240,6 +240,15 @@ final class Jackson2Module extends SimpleModule {
         public void serializeAsField(Object owner, JsonGenerator out, SerializerProvider context) throws Exception {
             if (!field.isLeftOut(get(owner))) {
                 super.serializeAsField(owner, out, context);
+            }
+        }
+
+        @Override
+        public void serializeAsElement(Object owner, JsonGenerator out, SerializerProvider context) throws Exception {
+            if (field.isLeftOut(get(owner))) {
+                serializeAsPlaceholder(owner, out, context);
+            } else {
+                super.serializeAsElement(owner, out, context);
             }
         }
     }

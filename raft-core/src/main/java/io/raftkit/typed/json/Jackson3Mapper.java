@@ -227,9 +227,8 @@ public final class Jackson3Mapper extends Mapper {
     }
 
     @Override
-    Tree parse(Bytes encoded) throws JsonFailure {
+    Tree parse(Bytes encoded, Tree.Builder builder) throws JsonFailure {
         try (JsonParser in = parser(encoded)) {
-            Tree.Builder builder = new Tree.Builder();
             for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
                 Tree whole = builder.add(token.name(), in.getString());
                 if (whole != null) {

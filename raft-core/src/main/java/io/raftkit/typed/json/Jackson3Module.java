@@ -230,7 +230,7 @@ final class Jackson3Module extends SimpleModule {
                                         type.getBeanClass(),
                                         field.getName(),
                                         version,
-                                        field.getType().isPrimitive()));
+                                        field.getType().getRawClass()));
             });
             return fields;
         }
@@ -254,6 +254,15 @@ final class Jackson3Module extends SimpleModule {
                 throws Exception {
             if (!field.isLeftOut(get(owner))) {
                 super.serializeAsProperty(owner, out, context);
+            }
+        }
+
+        @Override
+        public void serializeAsElement(Object owner, JsonGenerator out, SerializationContext context) throws Exception {
+            if (field.isLeftOut(get(owner))) {
+                serializeAsOmittedElement(owner, out, context);
+            } else {
+                super.serializeAsElement(owner, out, context);
             }
         }
 

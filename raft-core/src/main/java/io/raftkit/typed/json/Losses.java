@@ -7,11 +7,10 @@ import io.raftkit.shapes.Schema.Node;
 import io.raftkit.shapes.Schema.Part;
 import io.raftkit.shapes.Schema.Role;
 import io.raftkit.typed.json.Tree.Token;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -27,6 +26,7 @@ final class Losses {
     private final Set<Change> found = new LinkedHashSet<>();
     private final Set<String> fractions = new LinkedHashSet<>();
     private final Set<SnapshotFields.Unknown> unknown = new LinkedHashSet<>();
+    private final IdentityHashMap<Node, Set<String>> seen = new IdentityHashMap<>();
 
     Losses(Tree value, Schema reader, Schema own) {
         this.reader = reader;
@@ -45,6 +45,11 @@ final class Losses {
 
     Set<SnapshotFields.Unknown> unknown() {
         return unknown;
+    }
+
+    /** Whether any object of the type has the field. */
+    boolean hasSeen(Node type, String field) {
+        return seen.getOrDefault(type, Set.of()).contains(field);
     }
 
     private void visit(Tree value, Node type, Node mine, String place) {
@@ -118,7 +123,6 @@ final class Losses {
             return value.isScalar() && type.detail().equals(SchemaAnalysis.CONVERTS);
         }
         Set<String> present = new HashSet<>();
-        List<Tree> extra = new ArrayList<>();
         for (int i = 0; i < value.children().size(); i++) {
             Tree child = value.children().get(i);
             Part part = type.parts().get(child.name());
@@ -126,11 +130,11 @@ final class Losses {
             if (i != tag) {
                 field(child, type, mine);
                 if (part == null && child.token() != Token.NULL) {
-                    extra.add(child);
+                    unknown.add(new SnapshotFields.Unknown(type, child.name(), child.isEmpty()));
                 }
             }
         }
-        extra.forEach(child -> noteUnknown(child, type, present));
+        seen.computeIfAbsent(type, any -> new HashSet<>()).addAll(present);
         type.parts().forEach((name, part) -> {
             if (part.role() == Role.REQUIRED && !present.contains(name)) {
                 add(Change.Kind.LOST_VALUE, "a value without " + part(type, mine, name));
@@ -139,16 +143,6 @@ final class Losses {
             }
         });
         return true;
-    }
-
-    private void noteUnknown(Tree value, Node type, Set<String> present) {
-        List<String> lacking = type.parts().entrySet().stream()
-                // A field with Since is often missing, and an empty value would not have set it.
-                .filter(part -> !value.isEmpty() || !part.getValue().detail().equals(SchemaAnalysis.SPARSE))
-                .map(Map.Entry::getKey)
-                .filter(name -> Comparison.isField(type, name) && !present.contains(name))
-                .toList();
-        unknown.add(new SnapshotFields.Unknown(type.name(), value.name(), value.isEmpty(), lacking));
     }
 
     private void field(Tree value, Node type, Node mine) {

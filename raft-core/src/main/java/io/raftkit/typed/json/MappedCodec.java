@@ -1,6 +1,7 @@
 package io.raftkit.typed.json;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
 import io.raftkit.shapes.Described;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.typed.Codec;
@@ -119,7 +120,9 @@ public final class MappedCodec<T> implements Codec<T> {
 
     @Override
     public Bytes encode(T value) {
-        return SnapshotScope.current() == null
+        SnapshotScope scope = SnapshotScope.current();
+        // 0.3.0 cannot restore a snapshot beyond Jackson's limits.
+        return scope == null || scope.features() < Levels.SHAPES
                 ? write(value)
                 : either(() -> write(value), () -> unlimited().write(value));
     }
@@ -134,25 +137,28 @@ public final class MappedCodec<T> implements Codec<T> {
     }
 
     private T decode(Bytes encoded, boolean ignoresUnknown) {
-        try {
-            return exactly(encoded, codec -> codec.readValue(encoded, ignoresUnknown))
-                    .value();
-        } catch (IllegalArgumentException refusal) {
-            SnapshotScope scope = SnapshotScope.current();
-            if (scope == null || CommandScope.isEntered()) {
-                throw refusal;
-            }
-            return unlimited().readSnapshot(encoded, ignoresUnknown, scope).value();
+        SnapshotScope scope = CommandScope.isEntered() ? null : SnapshotScope.current();
+        Supplier<Read<T>> reader = () -> exactly(encoded, codec -> codec.readValue(encoded, ignoresUnknown));
+        if (scope == null) {
+            return reader.get().value();
         }
+        Optional<Read<T>> exact;
+        try {
+            exact = Optional.of(reader.get()).filter(Read::isStrict);
+        } catch (IllegalArgumentException refusal) {
+            return unlimited().readSnapshot(encoded, ignoresUnknown, scope);
+        }
+        if (exact.isEmpty()) { // reads again afterwards, so that the heap never holds the state twice
+            snapshotFields.review(unlimited().strict(), encoded, scope);
+        }
+        return exact.orElseGet(reader).value();
     }
 
-    private Read<T> readSnapshot(Bytes encoded, boolean ignoresUnknown, SnapshotScope scope) {
+    private T readSnapshot(Bytes encoded, boolean ignoresUnknown, SnapshotScope scope) {
         try {
-            return readValue(encoded, ignoresUnknown);
+            return readValue(encoded, ignoresUnknown).value();
         } catch (IllegalArgumentException refusal) {
-            return strict().readAtAnyDepth(
-                            encoded,
-                            snapshotFields.accept(strict().losses(encoded).unknown(), scope, refusal));
+            return snapshotFields.read(strict(), encoded, scope, refusal);
         }
     }
 
@@ -201,7 +207,7 @@ public final class MappedCodec<T> implements Codec<T> {
         }
         return either(
                 () -> strict().read(encoded, ignoresUnknown),
-                () -> either(() -> lenient().read(encoded, false), () -> new Read<>(decodeLegacy(encoded), 0)));
+                () -> either(() -> lenient().read(encoded, false), () -> new Read<>(decodeLegacy(encoded), 0, false)));
     }
 
     @Override

@@ -72,5 +72,9 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     abstract Shape shape(Type type);
 
     /** Parses the first value. */
-    abstract Tree parse(Bytes encoded) throws JsonFailure;
+    Tree parse(Bytes encoded) throws JsonFailure {
+        return parse(encoded, new Tree.Builder());
+    }
+
+    abstract Tree parse(Bytes encoded, Tree.Builder builder) throws JsonFailure;
 }

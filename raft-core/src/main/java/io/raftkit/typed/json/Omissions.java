@@ -2,6 +2,7 @@ package io.raftkit.typed.json;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.ApplyScope;
 import io.raftkit.shapes.SnapshotScope;
 import java.lang.reflect.Array;
 import java.util.Arrays;
@@ -16,18 +17,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which fields with {@code Since} are left out of one value, so that earlier versions can read it: those that
- * are unset or empty, if the value is read the same without them. Only reading it back shows that, because a
- * constructor, an initializer or an annotation may supply a default.
+ * are unset, or empty in a command, if the value is read the same without them. Only reading it back shows that,
+ * because a constructor, an initializer or an annotation may supply a default.
  */
-public final class Omissions {
+final class Omissions {
     private static final ThreadLocal<@Nullable Omissions> CURRENT = new ThreadLocal<>();
-    private static final ThreadLocal<@Nullable Boolean> IN_RESULT = new ThreadLocal<>();
 
     /** A longer snapshot is read back only for the sake of an earlier version that is still in force. */
     private static final int LONG_SNAPSHOT_BYTES = 1 << 16;
@@ -41,33 +40,36 @@ public final class Omissions {
      *
      * @param isPlain whether it is read by a canonical constructor, which cannot tell an unset field from a missing one
      */
-    record NewField(Class<?> owner, String name, int version, boolean isPrimitive, boolean isPlain) {
-        static NewField of(Class<?> owner, String name, int version, boolean isPrimitive) {
+    record NewField(Class<?> owner, String name, int version, Class<?> type, boolean isPlain) {
+        static NewField of(Class<?> owner, String name, int version, Class<?> type) {
             boolean isPlain = owner.isRecord()
                     && Stream.concat(
                                     Arrays.stream(owner.getDeclaredMethods()),
                                     Arrays.stream(owner.getDeclaredConstructors()))
                             .noneMatch(each -> each.isAnnotationPresent(JsonCreator.class));
-            return new NewField(owner, name, version, isPrimitive, isPlain);
+            return new NewField(owner, name, version, type, isPlain);
         }
 
         boolean isLeftOut(@Nullable Object value) {
             boolean isUnset = value == null
-                    || (isPrimitive
+                    || (type.isPrimitive()
                             ? ZEROS.contains(value)
-                            : Versions.OPTIONALS.contains(value.getClass()) && EMPTY.contains(value));
+                            : Versions.OPTIONALS.contains(type) && EMPTY.contains(value));
             Omissions current = CURRENT.get();
-            if (current == null || (isUnset && isPlain)) {
+            if (current == null || (isUnset && isPlain) || Writing.EARLIER_RESULT.isCurrent()) {
                 return isUnset;
             }
-            return (isUnset || (isEmpty(value) && IN_RESULT.get() == null) || isAhead())
+            return (isUnset || (isEmpty(value) && Writing.COMMAND.isCurrent()) || isAhead())
                     && current.omits.test(new Candidate(this, isUnset));
         }
 
         /** Whether it goes into a snapshot that a version without it may have to read. */
         private boolean isAhead() {
             SnapshotScope scope = SnapshotScope.current();
-            return scope != null && scope.versionInForce() < version && version <= scope.ownVersion();
+            return scope != null
+                    && scope.versionInForce() < version
+                    && version <= scope.ownVersion()
+                    && !ApplyScope.isEntered();
         }
     }
 
@@ -77,11 +79,6 @@ public final class Omissions {
 
     private Omissions(Predicate<Candidate> omits) {
         this.omits = omits;
-    }
-
-    /** Encodes a result with its empty fields, like 0.3.0: members compare their results, also during an upgrade. */
-    public static Bytes ofResult(Supplier<Bytes> encoder) {
-        return with(IN_RESULT, true, encoder);
     }
 
     /** {@code reader} returns null if it refuses the bytes. */
@@ -98,6 +95,10 @@ public final class Omissions {
             return full;
         }
         // Arrays and many classes are never equal, so what they write is compared.
+        Bytes bare = write(value, writer, candidates::contains);
+        if (full.equals(rewritten(reader.apply(bare), writer))) {
+            return bare;
+        }
         Bytes expected = rewritten(reader.apply(full), writer);
         if (expected == null) {
             return write(value, writer, Candidate::isUnset);
@@ -123,16 +124,12 @@ public final class Omissions {
     }
 
     private static <T> Bytes write(T value, Function<T, Bytes> writer, Predicate<Candidate> omits) {
-        return with(CURRENT, new Omissions(omits), () -> writer.apply(value));
-    }
-
-    private static <V> Bytes with(ThreadLocal<@Nullable V> variable, V value, Supplier<Bytes> work) {
-        V outer = variable.get();
-        variable.set(value);
+        Omissions outer = CURRENT.get();
+        CURRENT.set(new Omissions(omits));
         try {
-            return work.get();
+            return writer.apply(value);
         } finally {
-            variable.set(outer);
+            CURRENT.set(outer);
         }
     }
 

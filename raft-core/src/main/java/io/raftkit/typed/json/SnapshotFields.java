@@ -1,52 +1,137 @@
 package io.raftkit.typed.json;
 
+import io.raftkit.model.Bytes;
+import io.raftkit.shapes.Schema;
+import io.raftkit.shapes.Schema.Node;
 import io.raftkit.shapes.SnapshotScope;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
 import org.slf4j.LoggerFactory;
 
 /** Decides which unknown fields of a hand-written snapshot are ignored. Its shape is not recorded. */
 final class SnapshotFields {
-
     /**
      * A field that its record does not have.
      *
      * @param isEmpty whether its value is 0, false, or an empty text, array or object
-     * @param lacking the fields of the record that the same object lacks, to which it may have been renamed
      */
-    record Unknown(String owner, String name, boolean isEmpty, List<String> lacking) {}
+    record Unknown(Node owner, String name, boolean isEmpty) {
+        String place() {
+            return owner.name() + "." + name;
+        }
+
+        /** The fields to which it may have been renamed. One with {@code Since} is also missing while it is unset. */
+        List<String> successors(Losses snapshot, boolean includesSince) {
+            return owner.parts().entrySet().stream()
+                    .filter(part -> includesSince || !part.getValue().detail().equals(SchemaAnalysis.SPARSE))
+                    .map(Map.Entry::getKey)
+                    .filter(field -> Comparison.isField(owner, field) && !snapshot.hasSeen(owner, field))
+                    .toList();
+        }
+
+        String rename(List<String> successors) {
+            return "Since this snapshot, " + Comparison.rename(owner.name(), name, successors);
+        }
+    }
+
+    /** A value that was read without its unknown fields, and their places. */
+    private record Partial<T>(T value, Set<String> skipped, Losses losses) {
+        static <T> Partial<T> of(Format<T> format, Bytes encoded) {
+            Set<String> names = new HashSet<>();
+            Set<String> skipped = new TreeSet<>();
+            T value = format.readAtAnyDepth(encoded, (owner, name) -> {
+                        names.add(name);
+                        skipped.add(owner.getSimpleName() + "." + name);
+                        return true;
+                    })
+                    .value();
+            return new Partial<>(value, skipped, outline(format, encoded, names));
+        }
+    }
 
     private final Set<String> reported = ConcurrentHashMap.newKeySet();
 
     /**
-     * Accepts fields that were removed since the snapshot's version, and empty ones, which a later version has added.
+     * Reads a snapshot that the mapper refuses. Accepts fields that were removed since the snapshot's version, and empty
+     * ones, which a later version has added.
      *
-     * @return the test for a field of a class
      * @throws IllegalArgumentException if there is another field
      */
-    BiPredicate<Class<?>, String> accept(Set<Unknown> fields, SnapshotScope scope, IllegalArgumentException refusal) {
-        Set<String> ignored = new TreeSet<>();
-        for (Unknown field : fields) {
-            String name = field.owner + "." + field.name;
-            if (!field.lacking.isEmpty()) {
-                throw new IllegalArgumentException(
-                        refusal.getMessage() + ". Since this snapshot, "
-                                + Comparison.rename(field.owner, field.name, field.lacking),
-                        refusal);
+    <T> T read(Format<T> format, Bytes encoded, SnapshotScope scope, IllegalArgumentException refusal) {
+        Partial<T> partial;
+        try {
+            partial = Partial.of(format, encoded);
+        } catch (IllegalArgumentException e) {
+            refusal.addSuppressed(e);
+            throw refusal;
+        }
+        Set<String> accepted = new HashSet<>();
+        for (Unknown field : partial.losses.unknown()) {
+            List<String> successors = field.successors(partial.losses, !field.isEmpty);
+            if (!successors.isEmpty()) {
+                throw new IllegalArgumentException(refusal.getMessage() + ". " + field.rename(successors), refusal);
             }
             if (!field.isEmpty && scope.versionInForce() >= scope.ownVersion()) {
                 throw new IllegalArgumentException(
-                        refusal.getMessage() + ". If you have removed " + name
+                        refusal.getMessage() + ". If you have removed " + field.place()
                                 + ", declare a higher applicationVersion, or put @JsonIgnoreProperties(\"" + field.name
-                                + "\") on " + field.owner
+                                + "\") on " + field.owner.name()
                                 + ". If a later version has added it, start this node with that version",
                         refusal);
             }
-            ignored.add(name);
+            accepted.add(field.place());
         }
+        if (!accepted.containsAll(partial.skipped)) {
+            throw refusal; // in a part that has no shape
+        }
+        report(partial.skipped, scope);
+        return partial.value;
+    }
+
+    /**
+     * Examines a snapshot that a lenient mapper has read, as 0.3.0 did. So it refuses only an evident rename: a value
+     * of an earlier version is dropped, and its record now writes a field without {@code Since} that it never had.
+     */
+    <T> void review(Format<T> format, Bytes encoded, SnapshotScope scope) {
+        List<String> renames = new ArrayList<>();
+        try {
+            Partial<T> partial = Partial.of(format, encoded);
+            report(partial.skipped, scope);
+            for (Unknown field : partial.losses.unknown()) {
+                List<String> successors = new ArrayList<>(field.successors(partial.losses, false));
+                if (!successors.isEmpty() && !field.isEmpty && scope.versionInForce() < scope.ownVersion()) {
+                    Losses rewritten = outline(format, format.encode(partial.value), Set.of());
+                    successors.removeIf(name -> !rewritten.hasSeen(field.owner, name));
+                    if (!successors.isEmpty()) {
+                        renames.add(field.rename(successors));
+                    }
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            return; // it needs more leniency than that for fields
+        }
+        if (!renames.isEmpty()) {
+            throw new IllegalArgumentException(String.join(". ", renames));
+        }
+    }
+
+    private static Losses outline(Format<?> format, Bytes encoded, Set<String> unknownNames) {
+        Set<String> words = new HashSet<>(unknownNames);
+        for (Node type : format.schema().nodes()) {
+            if (type.kind() == Schema.Kind.RECORD || type.kind() == Schema.Kind.UNION) {
+                words.addAll(type.parts().keySet());
+                words.add(type.detail().replace(SchemaAnalysis.TAG_FIELD, ""));
+            }
+        }
+        return format.losses(encoded, new Tree.Outline(words));
+    }
+
+    private void report(Set<String> ignored, SnapshotScope scope) {
         if (reported.addAll(ignored)) {
             // Not in a field: the codecs work without slf4j outside a node.
             LoggerFactory.getLogger(SnapshotFields.class)
@@ -56,6 +141,5 @@ final class SnapshotFields {
                             ignored,
                             scope.ownVersion());
         }
-        return (owner, name) -> ignored.contains(owner.getSimpleName() + "." + name);
     }
 }

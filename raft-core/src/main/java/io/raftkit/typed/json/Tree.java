@@ -3,7 +3,10 @@ package io.raftkit.typed.json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +26,7 @@ record Tree(String name, Token token, String text, List<Tree> children) {
     }
 
     /** Collects the tokens of a parser. */
-    static final class Builder {
+    static class Builder {
         private final Deque<Tree> open = new ArrayDeque<>();
         private String name = "";
 
@@ -58,8 +61,38 @@ record Tree(String name, Token token, String text, List<Tree> children) {
             if (open.isEmpty()) {
                 return value;
             }
-            open.element().children.add(value);
+            append(open.element(), value);
             return null;
+        }
+
+        void append(Tree parent, Tree child) {
+            parent.children.add(child);
+        }
+    }
+
+    /**
+     * Keeps only the structure, so that a million similar entries of a snapshot take the heap of a few. Names and texts
+     * other than the given words become alike, and equal children are kept once.
+     */
+    static final class Outline extends Builder {
+        private final Set<String> words;
+        private final IdentityHashMap<Tree, Set<Tree>> distinct = new IdentityHashMap<>();
+
+        Outline(Set<String> words) {
+            this.words = words;
+        }
+
+        @Override
+        void append(Tree parent, Tree child) {
+            distinct.remove(child);
+            Tree plain = new Tree(
+                    words.contains(child.name) ? child.name : "",
+                    child.token,
+                    child.isEmpty() || words.contains(child.text) ? child.text : "1",
+                    child.children);
+            if (distinct.computeIfAbsent(parent, any -> new HashSet<>()).add(plain)) {
+                parent.children.add(plain);
+            }
         }
     }
 

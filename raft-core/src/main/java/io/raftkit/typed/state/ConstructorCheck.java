@@ -27,6 +27,7 @@ final class ConstructorCheck {
             return;
         }
         for (int i = 0; i < stored.length; i++) {
+            form.findDefault(i, stored);
             String place = form.labels().get(i).description();
             if (!Objects.equals(stored[i], restored[i])) {
                 throw Forms.refusal(

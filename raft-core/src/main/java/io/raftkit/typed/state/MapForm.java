@@ -60,10 +60,8 @@ record MapForm(MapKind kind, Form key, Form content) implements Form {
 
     @Override
     public Object freeze(Object map, Nesting nesting) {
-        return !(kind instanceof PlainMaps) && key.isAlwaysFrozen() && content.isAlwaysFrozen()
-                ? map
-                : kind.freeze(
-                        map, each -> key.freezeNullable(each, nesting), each -> content.freezeNullable(each, nesting));
+        return kind.freeze(
+                map, each -> key.freezeNullable(each, nesting), each -> content.freezeNullable(each, nesting));
     }
 
     @Override

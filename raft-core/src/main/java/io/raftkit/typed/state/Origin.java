@@ -3,8 +3,8 @@ package io.raftkit.typed.state;
 /**
  * Which version a snapshot is of.
  *
- * @param version the version in force at its last entry
- * @param isEarlier whether that is below this node's. Only then is an unknown field a removed one, and not a new one
+ * @param version the version in force at its last entry; 0 if its shape is recorded, so that no codec has written it
+ * @param isEarlier whether its version is below this node's. Only then is an unknown field a removed one
  */
 record Origin(int version, boolean isEarlier) {
     /** Outside a node, as in a unit test. */

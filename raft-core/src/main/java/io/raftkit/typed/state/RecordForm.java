@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -24,6 +25,10 @@ final class RecordForm implements Form {
     private final List<Label> labels;
     private final Set<String> removed;
     private final List<Form> parts;
+
+    /** The fields for which the constructor replaces null by a default. Complete when the type is analysed. */
+    private final BitSet defaulted = new BitSet();
+
     private @Nullable Boolean isAlwaysFrozen; // threads that race compute the same
 
     /** The caller fills {@code parts} afterwards, since a record may contain itself. */
@@ -42,6 +47,20 @@ final class RecordForm implements Form {
 
     List<Label> labels() {
         return labels;
+    }
+
+    /** Finds out whether the constructor has a default for a field, from arguments that it accepts. */
+    void findDefault(int field, @Nullable Object[] example) {
+        @Nullable Object[] values = example.clone();
+        values[field] = null;
+        try {
+            defaulted.set(
+                    field,
+                    get(construct(values, SimpleForm.class::isInstance), field) != null
+                            && !(parts.get(field) instanceof SimpleForm));
+        } catch (IllegalArgumentException | AssertionError e) {
+            defaulted.clear(field);
+        }
     }
 
     Set<String> removed() {
@@ -84,7 +103,9 @@ final class RecordForm implements Form {
             if (value == null) {
                 isChanged |= parts.get(i).absent() != null;
             } else if (value != get(previous, i)) {
-                values[i] = parts.get(i).freeze(value, nesting);
+                values[i] = parts.get(i) instanceof RecordForm inner
+                        ? inner.freeze(value, get(previous, i), nesting)
+                        : parts.get(i).freeze(value, nesting);
                 isChanged |= values[i] != value;
             }
         }
@@ -189,6 +210,9 @@ final class RecordForm implements Form {
                     throw e.in(labels.get(i));
                 }
                 isPresent[i] = true;
+                if (values[i] == null && defaulted.get(i)) {
+                    values[i] = parts.get(i).absent(); // an empty optional
+                }
             }
             for (int i = 0; i < values.length; i++) {
                 if (!isPresent[i] && unknown != null) {
@@ -217,7 +241,8 @@ final class RecordForm implements Form {
 
     private Object restore(@Nullable Object[] values) throws Mismatch {
         try {
-            return create(values);
+            Object record = create(values);
+            return usesDefault(values) ? freeze(record, new Nesting()) : record;
         } catch (IllegalArgumentException e) {
             Mismatch refusal =
                     new Mismatch(e.getMessage() + ". It must accept all stored values, and new fields unset");
@@ -226,7 +251,11 @@ final class RecordForm implements Form {
         }
     }
 
-    /** Creates a record in which collections are empty instead of null, unless its constructor refuses that. */
+    private boolean usesDefault(@Nullable Object[] values) {
+        return !defaulted.isEmpty() && defaulted.stream().anyMatch(i -> values[i] == null);
+    }
+
+    /** Creates a record in which collections are empty instead of null, unless its constructor decides that. */
     Object create(@Nullable Object[] values) {
         try {
             return construct(values, part -> true);
@@ -238,7 +267,7 @@ final class RecordForm implements Form {
     private Object construct(@Nullable Object[] values, Predicate<Form> replacesNull) {
         @Nullable Object[] arguments = values.clone();
         for (int i = 0; i < values.length; i++) {
-            if (values[i] == null && replacesNull.test(parts.get(i))) {
+            if (values[i] == null && !defaulted.get(i) && replacesNull.test(parts.get(i))) {
                 arguments[i] = parts.get(i).absent();
             }
         }

@@ -85,14 +85,17 @@ public final class StateType<S> implements Described {
 
     /** Reads a frozen state, to the end of the stream. */
     public S read(InputStream source, @Nullable SnapshotScope scope) throws IOException {
-        JsonInput in = new JsonInput(
-                source, scope == null ? Origin.UNKNOWN : new Origin(scope.versionInForce(), isEarlier(scope)));
+        JsonInput in = new JsonInput(source, scope == null ? Origin.UNKNOWN : origin(scope));
         Object state = form instanceof RecordForm ? RecordForm.read(form, initial, in) : form.readNullable(in);
         if (state == null) {
             throw Mismatch.expected("a state, but found null");
         }
         in.expectEnd();
         return (S) state;
+    }
+
+    private Origin origin(SnapshotScope scope) {
+        return new Origin(scope.recorded().containsKey(this) ? 0 : scope.versionInForce(), isEarlier(scope));
     }
 
     private static boolean isEarlier(SnapshotScope scope) {

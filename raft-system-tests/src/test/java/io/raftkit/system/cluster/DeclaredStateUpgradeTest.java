@@ -217,6 +217,11 @@ class DeclaredStateUpgradeTest {
     void persistentMapHoldsNull() throws IOException {
         PersistentMap<String, Long> map = PersistentMap.<String, Long>empty().with(null, null);
 
-        assertThat(new Declared().set(map).roundTrip()).isEqualTo(map);
+        assertThat(new Declared().set(map).roundTrip())
+                .isEqualTo(new Declared().set(map).get())
+                .containsExactlyElementsOf(map);
+        assertThat(PersistentMap.empty().equals(PersistentMap.empty()))
+                .as("outside a declared state")
+                .isFalse();
     }
 }

@@ -23,8 +23,8 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
     static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI);
     static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
-    static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI);
     static final Layer SHAPES = layer("shapes..", MODEL, ERROR, SPI);
+    static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI, SHAPES);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
     static final Layer RUNTIME =
             layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);
