@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
@@ -16,7 +17,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Keeps the state of another state machine in a file, which each commit replaces. */
 public final class StateInFile implements DurableStateMachine {
@@ -74,6 +77,21 @@ public final class StateInFile implements DurableStateMachine {
     public Bytes apply(ApplyContext context, Bytes command) {
         uncommitted++;
         return machine.apply(context, command);
+    }
+
+    @Override
+    public OptionalInt check(Bytes command) {
+        return machine.check(command);
+    }
+
+    @Override
+    public List<?> wrappedStateMachines() {
+        return List.of(machine);
+    }
+
+    @Override
+    public Optional<TimedCommand<Bytes>> nextTimer() {
+        return machine.nextTimer();
     }
 
     @Override
