@@ -21,7 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots of a declared state while version 2 runs and version 1 is in force. */
-@SuppressWarnings("NullAway") // as users write them
+@SuppressWarnings({"NullAway", "NullOptional"}) // as users write them
 class ChangedStateTest {
     private static final SnapshotScope WITHOUT_SHAPES = new SnapshotScope(1, 2, Map.of());
 

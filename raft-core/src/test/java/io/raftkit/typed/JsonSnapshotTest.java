@@ -133,7 +133,7 @@ record JsonSnapshotTest(Flavour flavour) {
     @Test
     void keysThatARestoreStoresHaveTheirUsualBytes() throws IOException {
         Codec<LaterJob> codec = flavour.of(LaterJob.class);
-        LaterJob key = new LaterJob("a", null, null);
+        LaterJob key = new LaterJob("a", List.of(), "main");
         Text store = new Text() {
             @Override
             public void restore(InputStream source) {

@@ -64,7 +64,7 @@ public final class OutboxSender implements NodeListener {
             return CompletableFuture.completedFuture(Bytes.EMPTY);
         }
         long last = messages.get(messages.size() - 1).id();
-        Bytes acknowledge = Jobs.PROTOCOL.commands().encode(new Acknowledge(last));
+        Bytes acknowledge = Jobs.PROTOCOL.command(new Acknowledge(last));
         return receiver.send(messages).thenCompose(stored -> node.propose(acknowledge));
     }
 }

@@ -20,7 +20,7 @@ public class JobQueueTest extends StateMachineContract {
             case 1, 2, 3 -> new Jobs.Submit("job " + random.nextInt(3));
             default -> new Jobs.Take(random.nextInt(600_000));
         };
-        return Jobs.PROTOCOL.commands().encode(command);
+        return Jobs.PROTOCOL.command(command);
     }
 
     @Override

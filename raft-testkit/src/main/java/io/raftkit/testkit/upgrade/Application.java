@@ -47,7 +47,7 @@ public final class Application<C, Q> {
             int version, Protocol<C, Q, R> protocol, Supplier<? extends TypedStateMachine<C, Q, R>> machines) {
         return new Application<>(
                 withoutRequests(version, node -> protocol.stateMachine(machines.get())),
-                protocol.commands()::encode,
+                protocol::command,
                 protocol.queries()::encode);
     }
 
