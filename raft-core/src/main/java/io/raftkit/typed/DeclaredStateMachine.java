@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * change of another collection copies it. Other fields of your class are not part of a snapshot.
  *
  * <p>A capture is a single reference. It is streamed in the format of {@link JsonCodec}, without the additions that the
- * version in force does not know. If the state already uses one, the snapshot fails: guard the use by {@code
+ * version in force does not know. An entry that already uses one stops the node: guard the use by {@code
  * context.applicationVersion()}. On the module path, open the package of your records to {@code io.raftkit.core}.
  *
  * @param <S> the type of the state
@@ -50,7 +50,6 @@ import org.jspecify.annotations.Nullable;
 public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMachine<C, Q, R> {
     // No method is final, so that a proxy of Spring can pass each on to its target.
     private final StateType<S> type;
-    private S state;
 
     /**
      * Begins with a state, which must be the same on all nodes. Its type is the one in your {@code extends} clause.
@@ -59,7 +58,6 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
      */
     protected DeclaredStateMachine(S initial) {
         this.type = new StateType<>(declaredType(getClass(), initial), initial);
-        this.state = type.initial();
     }
 
     /** The argument for {@code S}. If a generic subclass leaves it open, the class of the initial record stands in. */
@@ -83,7 +81,7 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
 
     /** The present state. Its collections are unmodifiable, so a query may return any part of it. */
     protected S state() {
-        return state;
+        return type.current();
     }
 
     /**
@@ -94,19 +92,19 @@ public abstract class DeclaredStateMachine<C, Q, R, S> implements TypedStateMach
      * collection or optional that is null becomes empty.
      */
     protected void setState(S next) {
-        state = type.freeze(next, state);
+        type.setCurrent(type.freeze(next, type.current()));
     }
 
     @Override
     public Capture capture() {
-        return new Captured<>(type, state, SnapshotScope.current());
+        return new Captured<>(type, type.current(), SnapshotScope.current());
     }
 
     /** Replaces the state. To rebuild fields that you derive from it, such as an index, override this and call it. */
     @Override
     public void restore(InputStream source) throws IOException {
-        state = type.initial(); // so that the heap need not hold both states
-        state = type.read(source, SnapshotScope.current());
+        type.setCurrent(type.initial()); // so that the heap need not hold both states
+        type.setCurrent(type.read(source, SnapshotScope.current()));
     }
 
     /** The type of a machine's state, if that is declared. */

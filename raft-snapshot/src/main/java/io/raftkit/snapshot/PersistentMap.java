@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +53,16 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
 
     /** The value of {@code key}, or null. */
     public @Nullable V get(K key) {
+        Node<K, V> node = find(key);
+        return node == null ? null : node.value;
+    }
+
+    private @Nullable Node<K, V> find(K key) {
         Node<K, V> node = root;
         while (node != null) {
             int order = key.compareTo(node.key);
             if (order == 0) {
-                return node.value;
+                return node;
             }
             node = order < 0 ? node.left : node.right;
         }
@@ -141,6 +147,23 @@ public final class PersistentMap<K extends Comparable<? super K>, V> implements 
         StringJoiner text = new StringJoiner(", ", "{", "}");
         forEach(entry -> text.add(entry.toString()));
         return text.toString();
+    }
+
+    /** Visits the entries that an earlier map lacks. Skips the subtrees that both share. */
+    void forEachChange(PersistentMap<K, V> earlier, BiConsumer<K, V> visitor) {
+        earlier.visitUnshared(root, visitor);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // equals would visit all of a value
+    private void visitUnshared(@Nullable Node<K, V> other, BiConsumer<K, V> visitor) {
+        Node<K, V> own = other == null ? null : find(other.key);
+        if (other != null && other != own) {
+            visitUnshared(other.left, visitor);
+            if (own == null || own.key != other.key || own.value != other.value) {
+                visitor.accept(other.key, other.value);
+            }
+            visitUnshared(other.right, visitor);
+        }
     }
 
     /** Replaces keys and values by their immutable equivalents. Visits only what has changed since the last call. */

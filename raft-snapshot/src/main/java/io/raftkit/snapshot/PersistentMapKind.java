@@ -1,6 +1,8 @@
 package io.raftkit.snapshot;
 
 import io.raftkit.typed.state.MapKind;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -40,5 +42,14 @@ record PersistentMapKind() implements MapKind {
     @Override
     public Object freeze(Object map, UnaryOperator<@Nullable Object> keys, UnaryOperator<@Nullable Object> values) {
         return entries(map).frozen(key -> (Comparable<Object>) keys.apply(key), values);
+    }
+
+    @Override
+    public List<Changed> changes(Object map, Object previous) {
+        PersistentMap<Comparable<Object>, Object> before =
+                hasNullKey(map) || hasNullKey(previous) ? PersistentMap.empty() : entries(previous);
+        List<Changed> changes = new ArrayList<>();
+        entries(map).forEachChange(before, (key, value) -> changes.add(new Changed(key, value, before.get(key))));
+        return changes;
     }
 }

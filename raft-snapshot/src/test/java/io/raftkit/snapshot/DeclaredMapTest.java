@@ -79,4 +79,36 @@ class DeclaredMapTest extends StateMachineContract {
                 .isNotEqualTo(map.with("b", 3))
                 .isNotEqualTo(map.with("c", 3));
     }
+
+    @Test
+    void changesAreFoundWithoutVisitingTheWholeMap() {
+        int[] comparisons = {0};
+        class Key implements Comparable<Key> {
+            final int number;
+
+            Key(int number) {
+                this.number = number;
+            }
+
+            @Override
+            public int compareTo(Key other) {
+                comparisons[0]++;
+                return Integer.compare(number, other.number);
+            }
+        }
+        PersistentMap<Key, Integer> map = PersistentMap.empty();
+        for (int i = 0; i < 10_000; i++) {
+            map = map.with(new Key(i), i);
+        }
+        comparisons[0] = 0;
+        List<Integer> changed = new ArrayList<>();
+
+        map.with(new Key(7), -1)
+                .without(new Key(4095))
+                .with(new Key(10_000), -2)
+                .forEachChange(map, (key, value) -> changed.add(value));
+
+        assertThat(changed).containsExactly(-1, -2);
+        assertThat(comparisons[0]).isLessThan(1_000);
+    }
 }

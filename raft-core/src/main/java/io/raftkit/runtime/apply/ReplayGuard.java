@@ -81,6 +81,9 @@ final class ReplayGuard {
     private List<String> conflicts = List.of();
     private boolean areShapesEqual;
 
+    /** The {@link ReplicatedState#versionChanges} for which the check of additions was chosen. */
+    private long checkedChanges = -1;
+
     @Inject
     ReplayGuard(
             NodeSettings settings,
@@ -133,6 +136,10 @@ final class ReplayGuard {
             return entries.size();
         }
         compareWith(state.declarations().inForce());
+        if (checkedChanges != state.versionChanges()) {
+            checkedChanges = state.versionChanges();
+            state.checkBy(shapes.additionCheck(levels, limitOfState(applied)));
+        }
         for (int i = 0; i < entries.size(); i++) {
             LogEntry entry = entries.get(i);
             if (Declarations.dependOn(entry)) {
@@ -144,6 +151,21 @@ final class ReplayGuard {
             }
         }
         return entries.size();
+    }
+
+    /** The shapes to which the state must keep at the next entries; null if no other version has to agree with it. */
+    private @Nullable Declaration limitOfState(@Nullable Configuration applied) {
+        if (peers.members().isEmpty() && !settings.holdsVersion()) {
+            return null;
+        }
+        // What a lone member has brought into force was exempt then, and stays so in a replay.
+        boolean wasAlone = applied != null && applied.members().size() == 1;
+        return wasAlone
+                        || compared == null
+                        || !shapes.changesOfState(compared, Change.Kind.CONFLICT)
+                                .isEmpty()
+                ? rollout.declarations().inForce()
+                : compared;
     }
 
     private void compareWith(@Nullable Declaration recorded) {
@@ -191,7 +213,9 @@ final class ReplayGuard {
         if (loss != null) {
             return new Doubt("it uses " + loss.text(), isFatal);
         }
-        if (levels.application() < own.version() && !log.isCompacted(1) && takesSnapshots()) {
+        boolean isEarlier = levels.application() < own.version()
+                || (!areShapesEqual && shapes.additionCheck(levels, compared) != null);
+        if (isEarlier && !log.isCompacted(1) && takesSnapshots()) {
             return new Doubt("version " + levels.application() + " has applied it", false);
         }
         return isChecked && !isValid(command) ? new Doubt("this version refuses it", false) : null;
@@ -250,7 +274,9 @@ final class ReplayGuard {
             return !lifecycle.isRunning();
         }
         LOG.info("{} fetches a snapshot instead of applying entry {}: {}", settings, entry.id(), doubt.reason());
-        rebuild.get().insteadOfReplay(doubt.isFatal(), () -> withoutSource(entry, doubt));
+        // The other members may have the same objection, and then only the snapshots that they have stored.
+        boolean acceptsStored = rollout.isJoining() && state.objectionToSnapshot() != null;
+        rebuild.get().insteadOfReplay(doubt.isFatal(), acceptsStored, () -> withoutSource(entry, doubt));
         return true;
     }
 

@@ -136,9 +136,10 @@ public final class StateRebuild {
     /**
      * Pauses applying, and fetches a snapshot of all committed entries. On the apply loop.
      *
+     * @param acceptsStored whether any snapshot that is ahead of the state will do
      * @param withoutSource runs if that fails, before applying goes on
      */
-    synchronized void insteadOfReplay(boolean isRequired, Runnable withoutSource) {
+    synchronized void insteadOfReplay(boolean isRequired, boolean acceptsStored, Runnable withoutSource) {
         applier.pause(true);
         if (!isUnderWay) {
             isUnderWay = true;
@@ -147,6 +148,7 @@ public final class StateRebuild {
             inbox.offer(new Input.HostChanged(settings.self()));
             attempt =
                     new Attempt(suitableSources(), isRequired ? MAX_SILENT_TIMEOUTS : OPTIONAL_TIMEOUTS, withoutSource);
+            attempt.acceptsStored = acceptsStored;
             attempt.ask();
         }
     }
@@ -217,6 +219,7 @@ public final class StateRebuild {
 
         private boolean isAsking = true;
         private boolean isReceived;
+        private boolean acceptsStored;
 
         /** Null if the state is to be replaced, and not only continued. */
         private final @Nullable Runnable withoutSource;
@@ -263,7 +266,8 @@ public final class StateRebuild {
                 LOG.info("{} rebuilds its state from {}", settings, from);
                 source = from;
                 applier.pause(true);
-                minIndex = Math.max(withoutSource == null ? 1 : applier.commitIndex(), applier.newestOwnIndex());
+                long wanted = acceptsStored ? applier.lastApplied() + 1 : applier.commitIndex();
+                minIndex = Math.max(withoutSource == null ? 1 : wanted, applier.newestOwnIndex());
                 chosenAt = apply.nanoTime();
                 progressed();
             } else if (from.equals(source)) {

@@ -26,20 +26,22 @@ import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Declares this node's application version and shapes (ADR 0055), on the apply loop. Each step waits for the one before:
  *
  * <pre>
  *   catch up    apply all that a linearizable read would see
- *   snapshot    if the shape of the state has changed: the version in force must be able to read it
  *   declare     in the log, from feature level 3 on; with holdVersion, wait for the confirmation
  *   release     the core reports the version to the leader
  * </pre>
  */
 @NodeScope
 public final class VersionDeclarer {
+    private static final Logger LOG = LoggerFactory.getLogger(VersionDeclarer.class);
+
     /** Election timeouts between two attempts at a snapshot. */
     private static final int SNAPSHOT_RETRY_TIMEOUTS = 30;
 
@@ -65,7 +67,6 @@ public final class VersionDeclarer {
 
     private long seenChanges = -1;
     private boolean isBusy;
-    private boolean isStateProven;
 
     /** Whether the last declaration may be in the log, although this node has not applied it. */
     private boolean isOutcomeUnknown;
@@ -155,27 +156,35 @@ public final class VersionDeclarer {
                 && (holds || !isHeld)
                 && declared.members().keySet().stream().allMatch(configuration::concerns);
         if (!rollout.hasCaughtUp()) {
-            step(reads::catchUp, rollout::caughtUp, settings.config().heartbeatInterval());
+            step(reads::catchUp, this::caughtUp, settings.config().heartbeatInterval());
         } else if (hasLevel && (hasShapes || holds) && !isDeclared) {
-            declare(declared.inForce(), configuration, holds);
+            declare(configuration, holds);
         } else {
             if (hasLevel ? !isHeld : !holds) {
                 release(configuration);
             }
-            if (hasLevel && shapes.areKnown() && state.precedesVersionInForce()) {
+            if (hasLevel
+                    && shapes.areKnown()
+                    && state.precedesVersionInForce()
+                    && state.objectionToSnapshot() == null) {
                 saveState();
             }
         }
     }
 
-    private void declare(@Nullable Declaration inForce, Configuration configuration, boolean holds) {
+    private void caughtUp() {
+        rollout.caughtUp();
+        String loss = state.objectionToSnapshot();
+        if (loss != null) {
+            LOG.warn("{} takes no snapshot for now: {}", settings, loss);
+        }
+    }
+
+    private void declare(Configuration configuration, boolean holds) {
         if (!configuration.concerns(settings.self())) {
             return;
         }
-        boolean hasEarlierReader = holds || configuration.members().size() > 1;
-        if (!isStateProven && hasEarlierReader && inForce != null && shapes.hasOtherStateThan(inForce)) {
-            snapshot(() -> isStateProven = true);
-        } else if (isOutcomeUnknown) {
+        if (isOutcomeUnknown) {
             step(
                     reads::catchUp,
                     () -> isOutcomeUnknown = false,

@@ -16,6 +16,7 @@ import io.raftkit.runtime.checksum.FirstState;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.version.AdditionCheck;
 import io.raftkit.runtime.version.Declaration;
 import io.raftkit.runtime.version.Declarations;
 import io.raftkit.runtime.version.OwnShapes;
@@ -51,6 +52,7 @@ public final class ReplicatedState {
     private SessionTable sessions = new SessionTable();
     private Bytes resumedLogSizes = Bytes.EMPTY;
     private @Nullable Configuration configuration;
+    private @Nullable AdditionCheck additions;
     private long versionChanges;
     private boolean hasContent;
     private boolean precedesVersionInForce;
@@ -89,12 +91,23 @@ public final class ReplicatedState {
      * @param ownVersion the application version of this state machine
      */
     public Bytes apply(LogEntry entry, Levels levels, int ownVersion) {
-        Checked checked = checked(CommandStamp.checkedBy(entry.payload(), levels), ownVersion);
-        Bytes result = entry.type() == EntryType.COMMAND
-                ? apply(context(entry, levels, 0, checked), CommandStamp.strip(entry.payload(), levels))
-                : applyRequest(entry, levels, checked);
+        Bytes result = additions == null
+                ? applyEntry(entry, levels, ownVersion)
+                : additions.around(() -> applyEntry(entry, levels, ownVersion));
         events.applied(entry.index());
         return result;
+    }
+
+    /** Sets the check of the next entries; null for none. */
+    public void checkBy(@Nullable AdditionCheck check) {
+        additions = check;
+    }
+
+    private Bytes applyEntry(LogEntry entry, Levels levels, int ownVersion) {
+        Checked checked = checked(CommandStamp.checkedBy(entry.payload(), levels), ownVersion);
+        return entry.type() == EntryType.COMMAND
+                ? apply(context(entry, levels, 0, checked), CommandStamp.strip(entry.payload(), levels))
+                : applyRequest(entry, levels, checked);
     }
 
     /** Follows an entry with a configuration or a declaration, and returns whether it is one. */
@@ -202,6 +215,11 @@ public final class ReplicatedState {
 
     SessionTable sessions() {
         return sessions;
+    }
+
+    /** Why no snapshot of the present state may be stored; null if one may. */
+    public @Nullable String objectionToSnapshot() {
+        return shapes.objectionToSnapshot(levels(), declarations().inForce());
     }
 
     /** Captures the present state for a snapshot. */

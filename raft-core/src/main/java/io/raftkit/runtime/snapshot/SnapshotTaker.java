@@ -217,6 +217,12 @@ public final class SnapshotTaker {
             finish(new Result(null, new IllegalStateException(objection)), List.of(answer));
             return;
         }
+        String loss = state.objectionToSnapshot();
+        if (loss != null) {
+            pending.remove(answer);
+            answer.completeExceptionally(new StorageException(settings + " takes no snapshot: " + loss));
+            return;
+        }
         Snapshot newest = writer.isStoreDamaged() ? null : last;
         if (newest != null && newest.lastIncluded().equals(metadata.get().lastIncluded())) {
             finish(new Result(newest, null), List.of(answer));
@@ -259,7 +265,12 @@ public final class SnapshotTaker {
         if (isWriting) {
             return;
         }
-        if (trust.objectionToSnapshot() != null) {
+        String loss = state.objectionToSnapshot();
+        if (loss != null) {
+            nextCompaction = loops.apply().nanoTime() + COMPACTION_PAUSE_NANOS;
+            reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, new StorageException(loss));
+        }
+        if (loss != null || trust.objectionToSnapshot() != null) {
             deferredKeepAfter = -1;
             return;
         }

@@ -13,6 +13,7 @@ import io.raftkit.runtime.version.Declaration.PartShapes;
 import io.raftkit.shapes.Change;
 import io.raftkit.shapes.CommandProbe;
 import io.raftkit.shapes.Described;
+import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.Shaped;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.StateMachine;
@@ -99,11 +100,42 @@ public final class OwnShapes {
         return !layers.isEmpty();
     }
 
-    /** Whether a declared state has another shape than in a declaration. */
-    public boolean hasOtherStateThan(Declaration other) {
-        return layers.stream()
-                .anyMatch(layer ->
-                        !layer.in(other).state().equals(layer.in(declaration).state()));
+    /** The check for entries at which these levels and shapes are in force; null if they need none. */
+    public @Nullable AdditionCheck additionCheck(Levels levels, @Nullable Declaration inForce) {
+        // Shapes can come into force later than their version, whose guards are open by then.
+        if (inForce == null || inForce.version() < levels.application()) {
+            return null;
+        }
+        List<DescribedState> changed = layers.stream()
+                .filter(layer ->
+                        !layer.in(inForce).state().equals(layer.in(declaration).state()))
+                .flatMap(layer -> layer.types().stateType().stream())
+                .map(DescribedState.class::cast)
+                .toList();
+        return changed.isEmpty() ? null : new AdditionCheck(changed, scope(levels, inForce));
+    }
+
+    /** Why a snapshot would lose values that the version in force may need; null if it would not. */
+    public @Nullable String objectionToSnapshot(Levels levels, @Nullable Declaration inForce) {
+        if (inForce == null || declaration.version() <= levels.application()) {
+            return null;
+        }
+        List<String> lost = changesOfState(inForce, Change.Kind.LOST_FIELD);
+        return lost.isEmpty()
+                ? null
+                : "version " + declaration.version() + " drops " + String.join(" and ", lost)
+                        + " from the state, which a rollback to version " + inForce.version() + " may need."
+                        + " Snapshots and backups resume when version " + declaration.version() + " comes into force,"
+                        + " or at once if @JsonIgnoreProperties on the record says that the values may go";
+    }
+
+    /** The differences of one kind between the declared states and recorded ones. */
+    public List<String> changesOfState(Declaration recorded, Change.Kind kind) {
+        return changes(recorded, Shaped::stateType, PartShapes::state)
+                .filter(change -> change.kind() == kind)
+                .map(Change::text)
+                .distinct()
+                .toList();
     }
 
     /** A hash of the shapes of the declared states; 0 if there are none. */

@@ -11,9 +11,7 @@ import org.jspecify.annotations.Nullable;
 record CollectionForm(boolean isSet, Form content) implements Form {
     @Override
     public void write(Object value, JsonOutput out, Audience audience) throws IOException {
-        if (!audience.readsDuplicates() && value instanceof List<?> list && new HashSet<>(list).size() < list.size()) {
-            throw Mismatch.notInForce("a list with duplicates");
-        }
+        requireReadableDuplicates(value, audience);
         Audience ofContent = audience.content();
         out.open('[');
         for (Object element : Frozen.inOrder((Collection<?>) value, content)) {
@@ -60,5 +58,11 @@ record CollectionForm(boolean isSet, Form content) implements Form {
     @Override
     public List<Form> parts() {
         return List.of(content);
+    }
+
+    static void requireReadableDuplicates(Object value, Audience audience) throws Mismatch {
+        if (!audience.readsDuplicates() && value instanceof List<?> list && new HashSet<>(list).size() < list.size()) {
+            throw Mismatch.notInForce("a list with duplicates");
+        }
     }
 }

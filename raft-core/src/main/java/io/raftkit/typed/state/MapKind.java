@@ -1,5 +1,6 @@
 package io.raftkit.typed.state;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,16 @@ public interface MapKind {
         Object build();
     }
 
+    /** An entry, with the value that its key had before, if any. */
+    record Changed(
+            @Nullable Object key,
+            @Nullable Object value,
+            @Nullable Object previous) {}
+
     Builder builder();
+
+    /** At least the entries that a frozen map does not share with a previous one. */
+    List<Changed> changes(Object map, Object previous);
 
     /** The entries, in an order that is the same on all nodes. */
     Iterable<? extends Map.Entry<?, ?>> entries(Object map);

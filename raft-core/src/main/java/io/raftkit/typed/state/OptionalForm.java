@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An optional, written as its content or as null. An optional that is null counts as empty. */
 record OptionalForm(Object empty, Form content) implements Form {
-    private static @Nullable Object unwrap(Object value) {
+    static @Nullable Object unwrap(Object value) {
         if (value instanceof OptionalInt number) {
             return number.isPresent() ? number.getAsInt() : null;
         }

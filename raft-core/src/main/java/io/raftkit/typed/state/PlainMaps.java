@@ -52,4 +52,13 @@ record PlainMaps(Form key) implements MapKind {
         entries(map).forEach(entry -> frozen.put(keys.apply(entry.getKey()), values.apply(entry.getValue())));
         return frozen.build();
     }
+
+    @Override
+    public List<Changed> changes(Object map, Object previous) {
+        Map<?, ?> before = (Map<?, ?>) previous;
+        return ((Map<?, ?>) map)
+                .entrySet().stream()
+                        .map(entry -> new Changed(entry.getKey(), entry.getValue(), before.get(entry.getKey())))
+                        .toList();
+    }
 }

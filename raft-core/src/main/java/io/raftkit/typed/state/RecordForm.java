@@ -131,26 +131,38 @@ final class RecordForm implements Form {
     /** Writes the fields, and closes the object. */
     void writeRest(Object record, @Nullable Object initial, JsonOutput out, Audience audience) throws IOException {
         out.nesting().descend(() -> {
-            boolean isComplete = true;
-            for (int i = 0; i < labels.size(); i++) {
-                String name = audience.nameOf(labels.get(i));
-                if (name == null) {
-                    isComplete = false;
-                    continue;
-                }
+            forKnownFields(record, initial, audience, (i, name) -> {
                 out.name(name);
-                try {
-                    write(parts.get(i), get(record, i), get(initial, i), out, audience.member(name));
-                } catch (Mismatch e) {
-                    throw e.in(labels.get(i));
-                }
-            }
-            if (!isComplete) {
-                requireNoLoss(record, initial, audience);
-            }
+                write(parts.get(i), get(record, i), get(initial, i), out, audience.member(name));
+            });
             return record;
         });
         out.close('}');
+    }
+
+    interface FieldVisitor {
+        void visit(int index, String name) throws IOException;
+    }
+
+    /** Visits the fields that an audience knows, and fails if another one is in use. */
+    void forKnownFields(Object record, @Nullable Object initial, Audience audience, FieldVisitor visitor)
+            throws IOException {
+        boolean isComplete = true;
+        for (int i = 0; i < labels.size(); i++) {
+            String name = audience.nameOf(labels.get(i));
+            if (name == null) {
+                isComplete = false;
+                continue;
+            }
+            try {
+                visitor.visit(i, name);
+            } catch (Mismatch e) {
+                throw e.in(labels.get(i));
+            }
+        }
+        if (!isComplete) {
+            requireNoLoss(record, initial, audience);
+        }
     }
 
     /** Checks that the fields which were left out come back equal. The constructor may give them defaults. */
@@ -294,7 +306,8 @@ final class RecordForm implements Form {
     }
 
     /** Reads the field itself: an accessor may return something else than the constructor needs. */
-    private @Nullable Object get(@Nullable Object record, int index) {
+    @Nullable
+    Object get(@Nullable Object record, int index) {
         try {
             return record == null ? null : fields.get(index).get(record);
         } catch (IllegalAccessException e) {

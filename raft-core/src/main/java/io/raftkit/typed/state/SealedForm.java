@@ -7,7 +7,7 @@ import java.util.List;
 record SealedForm(Class<?> type, List<Class<?>> classes, List<Label> labels, List<Form> parts) implements Form {
     static final String TAG = "type";
 
-    private int indexOf(Object value) {
+    int indexOf(Object value) {
         return classes.indexOf(value instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass());
     }
 

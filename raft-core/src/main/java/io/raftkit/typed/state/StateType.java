@@ -2,7 +2,7 @@ package io.raftkit.typed.state;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.Change;
-import io.raftkit.shapes.Described;
+import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.Schema;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.typed.json.StateRules;
@@ -15,9 +15,9 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The type of a declared state, with its initial value. Thread-safe. */
+/** The type of a declared state, with its initial and its present value. Thread-safe but for the latter. */
 @SuppressWarnings("unchecked") // the form returns values of the type
-public final class StateType<S> implements Described {
+public final class StateType<S> implements DescribedState {
     private static final int BUFFER_BYTES = 32 << 10;
 
     private final Form form;
@@ -25,6 +25,7 @@ public final class StateType<S> implements Described {
     private final Schema schema;
     private final Bytes shape;
     private final S initial;
+    private S current;
 
     /** Throws {@link IllegalArgumentException} if values of the type would not come back equal. */
     public StateType(Type type, S initial) {
@@ -32,6 +33,7 @@ public final class StateType<S> implements Described {
         this.schema = StateSchema.of(form);
         this.shape = schema.encode(Schema.JSON);
         this.initial = freeze(initial, null);
+        this.current = this.initial;
     }
 
     @Override
@@ -54,6 +56,26 @@ public final class StateType<S> implements Described {
 
     public S initial() {
         return initial;
+    }
+
+    @Override
+    public S current() {
+        return current;
+    }
+
+    public void setCurrent(S frozen) {
+        current = frozen;
+    }
+
+    @Override
+    public Optional<String> additionUsedSince(Object earlier, SnapshotScope scope) {
+        try {
+            new ChangeCheck().check(form, current, earlier, initial, audience(scope));
+            return Optional.empty();
+        } catch (IOException e) {
+            String addition = e instanceof Mismatch mismatch ? mismatch.addition() : null;
+            return Optional.of(addition != null ? addition : "a new field (" + e.getMessage() + ")");
+        }
     }
 
     /** Makes a state immutable. Parts that are frozen already, such as those of {@code previous}, are shared. */

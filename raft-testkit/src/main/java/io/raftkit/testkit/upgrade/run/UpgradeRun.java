@@ -258,6 +258,8 @@ public final class UpgradeRun {
         steps.add("take snapshots");
         for (Server server : servers.running()) {
             servers.failureOf("a snapshot at " + server, server.node().snapshot())
+                    // A version that drops a field of the state takes none until it is in force.
+                    .filter(cause -> isUpgraded || !cause.toString().contains("Snapshots and backups resume"))
                     .ifPresent(cause -> server.deployment().fail(server + " cannot take a snapshot", cause));
         }
         compare();

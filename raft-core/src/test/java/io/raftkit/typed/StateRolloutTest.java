@@ -1,0 +1,209 @@
+package io.raftkit.typed;
+
+import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.raftkit.RaftNode;
+import io.raftkit.RaftNodeBuilder;
+import io.raftkit.fixtures.Holder;
+import io.raftkit.fixtures.VirtualCluster;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Snapshot;
+import io.raftkit.shapes.DescribedState;
+import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A declared state gains or loses a field, while the version before is in force. */
+class StateRolloutTest {
+    private static final Protocol<String, String, String> PROTOCOL = new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT);
+
+    record Sum(long total) {}
+
+    @JsonIgnoreProperties("count")
+    record Ignoring(long total) {}
+
+    record Counted(long total, long count) {}
+
+    record Nested<T>(Map<String, List<Optional<T>>> all) {
+        static <T> Nested<T> of(T value) {
+            return new Nested<>(Map.of("a", List.of(Optional.of(value))));
+        }
+    }
+
+    /** Its step gets the state and the version in force. */
+    private record Build<S>(S initial, BiFunction<S, Integer, S> step) {
+        StateMachine machine() {
+            return PROTOCOL.stateMachine(new Holder<S>(initial) {
+                @Override
+                public String apply(ApplyContext context, String command) {
+                    setState(step.apply(state(), context.applicationVersion()));
+                    return "";
+                }
+            });
+        }
+    }
+
+    private static final Build<Sum> SUM = new Build<>(new Sum(0), (old, version) -> new Sum(old.total() + 1));
+    private static final Build<Counted> COUNTED = countingFrom(0);
+
+    @AutoClose
+    private final VirtualCluster cluster = new VirtualCluster();
+
+    private List<String> ids = List.of("n1", "n2", "n3");
+    private UnaryOperator<RaftNodeBuilder> settings = builder -> builder;
+
+    private static Build<Counted> countingFrom(int first) {
+        return new Build<>(
+                new Counted(0, 0),
+                (old, version) -> new Counted(old.total() + 1, old.count() + (version >= first ? 1 : 0)));
+    }
+
+    private RaftNode start(String id, Build<?> build, int version) {
+        RaftNode node = cluster.start(
+                id,
+                builder -> settings.apply((ids.contains(id)
+                                ? builder.members(ids.stream()
+                                        .map(VirtualCluster::endpoint)
+                                        .toList())
+                                : builder.join(VirtualCluster.endpoint(id), VirtualCluster.endpoint("n1")))
+                        .stateMachine(build.machine())
+                        .applicationVersion(version)));
+        cluster.pass(ELECTION_TIMEOUT.multipliedBy(4));
+        return node;
+    }
+
+    private RaftNode restart(String id, Build<?> build, int version) {
+        cluster.stop(id);
+        return start(id, build, version);
+    }
+
+    private void begin(Build<?> build) {
+        ids.forEach(id -> start(id, build, 1));
+        propose();
+    }
+
+    private void propose() {
+        cluster.get(cluster.node("n1").propose(Bytes.utf8("add")));
+        cluster.pass(ELECTION_TIMEOUT);
+    }
+
+    private void assertState(String id, Record expected) {
+        try (var client = PROTOCOL.client(cluster.node(id))) {
+            assertThat(cluster.get(client.query(""))).isEqualTo(expected.toString());
+        }
+    }
+
+    @Test
+    void removedFieldSurvivesARollback() {
+        begin(COUNTED);
+        settings = builder -> builder.holdVersion(true).snapshotPolicy(since -> true);
+        ids.forEach(id -> restart(id, SUM, 2));
+        propose();
+
+        assertThatThrownBy(() -> cluster.get(cluster.node("n1").administration().backup()))
+                .hasMessageContainingAll("Sum.count", "comes into force", "@JsonIgnoreProperties");
+        ids.forEach(id -> restart(id, COUNTED, 1));
+        ids.forEach(id -> assertState(id, new Counted(2, 2)));
+    }
+
+    @Test
+    void ignoredFieldMayGoAtOnce() {
+        begin(COUNTED);
+        RaftNode node = restart("n3", new Build<>(new Ignoring(0), (old, version) -> old), 2);
+
+        assertThat(cluster.get(node.snapshot()).index()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void membersCatchUpWithoutNewSnapshotsWhichResumeWithTheVersion(boolean hasSnapshots) {
+        settings = builder -> builder.snapshotPolicy(since -> hasSnapshots);
+        begin(COUNTED);
+        ids.forEach(id -> restart(id, COUNTED, 2));
+        List<Snapshot> taken = new ArrayList<>();
+        settings = builder -> builder.holdVersion(true).listener(new NodeListener() {
+            @Override
+            public void snapshotTaken(Snapshot snapshot) {
+                taken.add(snapshot);
+            }
+        });
+        ids.forEach(id -> restart(id, SUM, 3));
+        cluster.awaitLeaderOtherThan("n3");
+        cluster.stop("n3");
+        propose();
+        start("n3", SUM, 3);
+        start("n4", SUM, 3);
+        if (!hasSnapshots) {
+            cluster.pass(ELECTION_TIMEOUT.multipliedBy(18)); // it asks each member for one
+        }
+        List.of("n3", "n4").forEach(id -> assertState(id, new Sum(2)));
+        assertThat(taken).isEmpty();
+
+        cluster.get(cluster.leader().confirmVersion(3));
+        cluster.pass(ELECTION_TIMEOUT);
+        assertThat(taken).hasSize(hasSnapshots ? 4 : 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void firstUnguardedUseStopsTheNodeAndTheGuardMendsIt(int version) {
+        begin(SUM);
+        cluster.get(cluster.node("n3").snapshot());
+        RaftNode node = restart("n3", COUNTED, version);
+        assertThat(node.failure()).isEmpty();
+        propose();
+
+        String message = node.failure().orElseThrow().toString();
+        assertThat(message).contains("Counted.count", "if (context.applicationVersion() >= 2)");
+        assertThat(message.contains("Raise")).isEqualTo(version == 1);
+        List.of("n3", "n2", "n1").forEach(id -> restart(id, countingFrom(2), 2));
+        propose();
+        ids.forEach(id -> assertState(id, new Counted(3, 1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void loneMemberIsExemptUnlessItHoldsAlsoInLaterReplays(int version) {
+        ids = List.of("n1");
+        begin(SUM);
+        for (boolean isInForce : List.of(false, true)) {
+            settings = builder -> builder.snapshotPolicy(since -> false).holdVersion(true);
+            assertThat(restart("n1", COUNTED, version).failure().isEmpty()).isEqualTo(isInForce);
+            settings = builder -> builder.snapshotPolicy(since -> false);
+            restart("n1", COUNTED, version);
+        }
+        settings = builder -> builder;
+        start("n2", COUNTED, version);
+
+        List.of("n1", "n2").forEach(id -> assertState(id, new Counted(1, 1)));
+    }
+
+    @Test
+    void useIsFoundInsideCollections() {
+        var old = DeclaredStateMachine.typeOf(new Holder<Nested<Sum>>(Nested.of(new Sum(0))) {})
+                .orElseThrow();
+        var holder = new Holder<Nested<Counted>>(Nested.of(new Counted(0, 0))) {};
+        var type = (DescribedState) DeclaredStateMachine.typeOf(holder).orElseThrow();
+        SnapshotScope scope = new SnapshotScope(1, 2, Map.of(type, old.shape()));
+        Object before = holder.get();
+
+        holder.set(Nested.of(new Counted(1, 0)));
+        assertThat(type.additionUsedSince(before, scope)).isEmpty();
+        holder.set(Nested.of(new Counted(1, 1)));
+        assertThat(type.additionUsedSince(before, scope)).contains("the field Counted.count in the field Nested.all");
+    }
+}
