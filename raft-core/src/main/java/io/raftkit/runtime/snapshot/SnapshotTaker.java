@@ -219,8 +219,8 @@ public final class SnapshotTaker {
         }
         String loss = state.objectionToSnapshot();
         if (loss != null) {
-            pending.remove(answer);
             answer.completeExceptionally(new StorageException(settings + " takes no snapshot: " + loss));
+            pending.removeIf(CompletableFuture::isDone);
             return;
         }
         Snapshot newest = writer.isStoreDamaged() ? null : last;
