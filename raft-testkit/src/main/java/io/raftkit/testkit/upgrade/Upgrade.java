@@ -22,7 +22,8 @@ import java.util.function.UnaryOperator;
  * }</pre>
  *
  * <p>Each entry must have the same result and events at every node, in both versions and in every replay, and each
- * query the same answer after the same entry. No node may stop, and the new version must come into force.
+ * query the same answer after the same entry. The new version may add timers, but must keep the times of the old
+ * ones. No node may stop, and the new version must come into force.
  */
 public final class Upgrade {
     private static final int COMMANDS_PER_STEP = 20;
@@ -85,7 +86,8 @@ public final class Upgrade {
 
     /**
      * Compares only a part of each result, event and answer, for example without a field that the new version adds.
-     * The function gets the bytes of both versions, as their state machines return them.
+     * The function gets the bytes of both versions, as their state machines return them: a typed result or answer
+     * begins with a status byte.
      */
     public Upgrade comparing(UnaryOperator<Bytes> part) {
         compared = part;

@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.files.CrashFileSystem;
 import io.raftkit.testkit.simulation.host.StateInFile;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.Protocol;
 import io.raftkit.typed.SnapshotVersion;
+import io.raftkit.typed.TypedStateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -22,6 +26,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UpgradeTest {
     private static final Application<Bytes, Bytes> FIRST = version(1, Counter::new);
@@ -64,6 +70,53 @@ class UpgradeTest {
         }
     }
 
+    /** Has a timer some hours after its last command, which no query shows. */
+    private static final class Expiring extends Counter {
+        private final int hours;
+        private final String expiry;
+        private Optional<TimedCommand<Bytes>> timer = Optional.empty();
+
+        Expiring(int hours, String expiry) {
+            this.hours = hours;
+            this.expiry = expiry;
+        }
+
+        @Override
+        public Bytes apply(ApplyContext context, Bytes command) {
+            timer = Optional.of(new TimedCommand<>(context.timestamp() + hours * 3_600_000L, Bytes.utf8(expiry)));
+            return super.apply(context, command);
+        }
+
+        @Override
+        public Optional<TimedCommand<Bytes>> nextTimer() {
+            return timer;
+        }
+    }
+
+    private record Answering(String answer) implements TypedStateMachine<String, String, String> {
+        StateMachine onBytes() {
+            return new Protocol<>(Codec.TEXT, Codec.TEXT, Codec.TEXT).stateMachine(this);
+        }
+
+        @Override
+        public String apply(StateMachine.ApplyContext context, String command) {
+            return command;
+        }
+
+        @Override
+        public String query(String query) {
+            return answer;
+        }
+
+        @Override
+        public StateMachine.Capture capture() {
+            return Bytes.EMPTY::writeTo;
+        }
+
+        @Override
+        public void restore(InputStream source) {}
+    }
+
     private static Application<Bytes, Bytes> version(int number, Supplier<StateMachine> machines) {
         return withRequests(Application.of(number, machines));
     }
@@ -80,8 +133,13 @@ class UpgradeTest {
 
     /** With the old classes, and with their sample. */
     private void assertFound(Supplier<StateMachine> second, String... words) throws IOException {
+        assertFound(FIRST, second, words);
+    }
+
+    private void assertFound(Application<?, ?> first, Supplier<StateMachine> second, String... words)
+            throws IOException {
         for (Upgrade upgrade :
-                List.of(Upgrade.of(FIRST, version(2, second)), Upgrade.of(sample(FIRST), version(2, second)))) {
+                List.of(Upgrade.of(first, version(2, second)), Upgrade.of(sample(first), version(2, second)))) {
             assertThatThrownBy(upgrade::run).isInstanceOf(AssertionError.class).hasMessageContainingAll(words);
         }
     }
@@ -90,6 +148,41 @@ class UpgradeTest {
     void changedBehaviourWithoutATestOfTheVersionIsFound() throws IOException {
         assertFound(
                 () -> new Doubling(0), "the command 'add'", "returned '1'", "(new version 2) returned '2'", "seed 0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, expire", "1, expire", "4, remind"})
+    void aChangedDeadlineIsFound(int hours, String command) throws IOException {
+        assertFound(
+                version(1, () -> new Expiring(2, "expire")),
+                () -> new Expiring(hours, command),
+                "nextTimer() differs",
+                "(new version 2) has '" + command + "' at ");
+    }
+
+    @Test
+    void aLostTimerIsFound() throws IOException {
+        assertFound(version(1, () -> new Expiring(2, "expire")), Counter::new, "(new version 2) has none");
+    }
+
+    @Test
+    @Tag("full")
+    void timersMayBeKeptAndAdded() throws IOException {
+        var second = version(2, () -> new Expiring(2, "expire"));
+        Upgrade.of(FIRST, second).run();
+
+        Path file = sample(second);
+        Upgrade.of(file, second).run();
+        Upgrade.of(file, version(3, () -> new Expiring(1, "remind"))).run();
+    }
+
+    @Test
+    void typedAnswersAreShownWithoutTheirStatus() throws IOException {
+        assertFound(
+                version(1, () -> new Answering("a").onBytes()),
+                () -> new Answering("b").onBytes(),
+                "answered 'a'",
+                "answered 'b'");
     }
 
     @Test

@@ -1,9 +1,12 @@
 package io.raftkit.testkit.upgrade.run;
 
+import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.Protocol;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
@@ -12,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -20,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the first result of each entry and the first answer to each query, and compares all later ones with them. */
 public final class Journal {
     private static final int MAX_SHOWN_BYTES = 300;
+    private static final Codec<Bytes> RAW = Codec.of(bytes -> bytes, bytes -> bytes);
+    private static final Protocol<Bytes, Bytes, Bytes> TYPED = new Protocol<>(RAW, RAW, RAW);
 
     /**
      * A command that a node has applied.
@@ -38,6 +44,9 @@ public final class Journal {
     private final UnaryOperator<Bytes> compared;
     private final Map<Long, Effect> effects = new TreeMap<>();
     private final Map<Bytes, Answer> answers = new TreeMap<>();
+    private final Map<Long, NextTimer> oldTimers = new TreeMap<>();
+    private final Map<Long, NextTimer> newTimers = new TreeMap<>();
+    private boolean isTyped = true;
     private long lastIndex;
     private @Nullable String difference;
 
@@ -55,6 +64,11 @@ public final class Journal {
         return List.copyOf(answers.values());
     }
 
+    /** Those of the old version, in the order of the log. */
+    List<NextTimer> timers() {
+        return List.copyOf(oldTimers.values());
+    }
+
     /** The last entry that has reached a state machine. */
     long lastIndex() {
         return lastIndex;
@@ -68,7 +82,8 @@ public final class Journal {
     }
 
     /** Wraps a state machine. A proxy passes on every method, on the heap and on disk alike. */
-    StateMachine observe(String node, StateMachine machine) {
+    StateMachine observe(String node, boolean isNew, StateMachine machine) {
+        isTyped &= machine.getClass().getPackageName().equals(Protocol.class.getPackageName());
         InvocationHandler handler = (proxy, method, arguments) -> {
             if (arguments != null && arguments[0] instanceof ApplyContext context) {
                 advanceTo(context.index());
@@ -76,7 +91,8 @@ public final class Journal {
             try {
                 return switch (method.getName()) {
                     case "apply" ->
-                        apply(node, machine, (ApplyContext) Objects.requireNonNull(arguments)[0], (Bytes) arguments[1]);
+                        apply(node, isNew, machine, (ApplyContext) Objects.requireNonNull(arguments)[0], (Bytes)
+                                arguments[1]);
                     case "wrappedStateMachines" -> List.of(machine);
                     default -> method.invoke(machine, arguments);
                 };
@@ -92,12 +108,35 @@ public final class Journal {
         return (StateMachine) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
     }
 
-    private Bytes apply(String node, StateMachine machine, ApplyContext context, Bytes command) {
+    private Bytes apply(String node, boolean isNew, StateMachine machine, ApplyContext context, Bytes command) {
         List<Bytes> outputs = new ArrayList<>();
         Bytes result = machine.apply(context.withPublisher(context.publisher().andThen(outputs::add)), command);
         outputs.add(0, machine.comparedPart(command, result));
         add(new Effect(node, context.index(), context.applicationVersion(), command, outputs));
+        timerOf(node, context.index(), machine).ifPresent(timer -> add(timer, isNew));
         return result;
+    }
+
+    private static Optional<NextTimer> timerOf(String node, long index, StateMachine machine) {
+        try {
+            return Optional.of(new NextTimer(node, index, machine.nextTimer().orElse(null)));
+        } catch (RuntimeException e) {
+            return Optional.empty(); // it does not stop a real node either
+        }
+    }
+
+    void add(NextTimer timer, boolean isNew) {
+        (isNew ? newTimers : oldTimers).put(timer.index(), timer);
+        NextTimer before = oldTimers.get(timer.index());
+        NextTimer after = newTimers.get(timer.index());
+        if (difference == null && before != null && after != null && !before.isKeptBy(after)) {
+            difference = """
+                    nextTimer() differs after entry %d:
+                      %s
+                      %s
+                    Change deadlines only once context.applicationVersion() has reached a higher version. If you have
+                    only added timers, give them a command of their own""".formatted(timer.index(), before, after);
+        }
     }
 
     void add(Effect effect) {
@@ -152,10 +191,23 @@ public final class Journal {
                         .equals(other.stream().map(compared).toList());
     }
 
-    private static String show(List<Bytes> outputs) {
+    private String show(List<Bytes> outputs) {
         return outputs.isEmpty()
                 ? "with an exception"
-                : outputs.stream().map(Journal::show).collect(Collectors.joining(" and the event "));
+                : showResult(outputs.get(0))
+                        + outputs.stream()
+                                .skip(1)
+                                .map(event -> " and the event " + show(event))
+                                .collect(Collectors.joining());
+    }
+
+    /** Without the status that a typed state machine puts first. */
+    private String showResult(Bytes result) {
+        try {
+            return show(isTyped ? TYPED.result(result) : result);
+        } catch (RaftException e) {
+            return "with " + e.getClass().getSimpleName();
+        }
     }
 
     /** As text, with escapes for other bytes. */

@@ -11,6 +11,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
@@ -37,7 +38,8 @@ public record Sample(
         SnapshotMetadata metadata,
         Bytes snapshot,
         List<Effect> effects,
-        List<Answer> answers) {
+        List<Answer> answers,
+        List<NextTimer> timers) {
     private static final String HEADING = "RaftKit upgrade sample 1";
 
     /** Reads the stores of a stopped node. */
@@ -52,7 +54,8 @@ public record Sample(
                     latest.metadata(),
                     state,
                     journal.effects(),
-                    journal.answers());
+                    journal.answers(),
+                    journal.timers());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -83,6 +86,7 @@ public record Sample(
         journal.advanceTo(last.index());
         effects.forEach(journal::add);
         answers.forEach(journal::add);
+        timers.forEach(timer -> journal.add(timer, false));
     }
 
     /** The recorded version, whose clients repeat its requests. No node can run it. */
@@ -104,6 +108,12 @@ public record Sample(
         effects.forEach(
                 each -> lines.add(line("effect", each.index(), each.versionInForce(), each.command(), each.outputs())));
         answers.forEach(each -> lines.add(line("answer", each.query(), each.outputs())));
+        for (NextTimer each : timers) {
+            TimedCommand<Bytes> timer = each.timer();
+            if (timer != null) {
+                lines.add(line("timer", each.index(), timer.dueAt(), timer.command()));
+            }
+        }
         lines.add(checksum(lines));
         Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
         Files.write(file, lines, StandardOpenOption.CREATE_NEW);
@@ -161,6 +171,12 @@ public record Sample(
                         .toList(),
                 rows(lines, "answer").stream()
                         .map(row -> new Answer(node, bytes(row[1]), rest(row, 2)))
+                        .toList(),
+                rows(lines, "timer").stream()
+                        .map(row -> new NextTimer(
+                                node,
+                                Long.parseLong(row[1]),
+                                new TimedCommand<>(Long.parseLong(row[2]), bytes(row[3]))))
                         .toList());
     }
 

@@ -95,7 +95,7 @@ final class Servers implements AutoCloseable {
                 : RaftNode.builder().id(id).join(endpoint(id), founders);
         try {
             StateMachine machine = deployment.version().machines().apply(directory + "/" + id);
-            RaftNode node = builder.stateMachine(journal.observe(name, machine))
+            RaftNode node = builder.stateMachine(journal.observe(name, deployment.isNew(), machine))
                     .applicationVersion(deployment.version().number())
                     .holdVersion(deployment.isHeld())
                     .log(log(id))
