@@ -1,5 +1,7 @@
 package io.raftkit.server;
 
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.StorageException;
 import io.raftkit.error.TransportException;
 import io.raftkit.server.settings.Settings;
@@ -11,21 +13,28 @@ import java.util.List;
 final class ServerMain {
     private ServerMain() {}
 
-    @SuppressWarnings("SystemExitOutsideMain")
     static void run(RaftServerBuilder builder, String... arguments) throws InterruptedException {
         if (TextSources.asksForHelp(List.of(arguments))) {
             System.out.println(Settings.help());
             return;
         }
-        RaftServer server;
         try {
-            server = builder.arguments(arguments).start();
-        } catch (IllegalArgumentException | StorageException | TransportException refusal) {
+            builder.arguments(arguments).start().await();
+        } catch (IllegalArgumentException | InvalidRequestException | StorageException | TransportException refusal) {
             String advice = refusal instanceof IllegalArgumentException ? "; see --help" : "";
-            System.err.println("error: " + ErrorText.of(refusal) + advice);
-            System.exit(1);
-            return;
+            exit(ErrorText.of(refusal) + advice);
+        } catch (NodeStoppedException stopped) {
+            // A node whose version is too old stops itself, perhaps only after start() has returned.
+            if (!(stopped.getCause() instanceof InvalidRequestException)) {
+                throw stopped;
+            }
+            exit(ErrorText.of(stopped));
         }
-        server.await();
+    }
+
+    @SuppressWarnings("SystemExitOutsideMain")
+    private static void exit(String reason) {
+        System.err.println("error: " + reason);
+        System.exit(1);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkit.runtime.node;
 
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.StorageException;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public final class Lifecycle {
         Throwable cause =
                 reported instanceof CompletionException && reported.getCause() != null ? reported.getCause() : reported;
         if (!closed && failure.compareAndSet(null, cause)) {
-            if (cause instanceof StorageException) {
+            if (cause instanceof StorageException || cause instanceof InvalidRequestException) {
                 LOG.error("{} has failed and stops: {}", settings, cause.getMessage());
                 LOG.debug("{} has failed", settings, cause);
             } else {
