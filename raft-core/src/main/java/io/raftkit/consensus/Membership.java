@@ -317,6 +317,10 @@ final class Membership {
         return isReady() && pending == null && !server.configuration().isJoint();
     }
 
+    private static String describe(Levels levels) {
+        return "feature level " + levels.features() + " and application version " + levels.application();
+    }
+
     /** Adds a server that has asked to join, or re-adds it. */
     void join(Message.Join request) {
         Member applicant = request.applicant();
@@ -327,8 +331,8 @@ final class Membership {
                     : "";
             refuse(
                     request,
-                    "it understands " + request.levels() + ", but the cluster uses " + inUse
-                            + ": start it with the version of the members" + ofTransport);
+                    applicant.id() + " understands only " + describe(request.levels()) + ", but the cluster uses "
+                            + describe(inUse) + ": start it with the version of the members" + ofTransport);
         } else if (server.configuration().concerns(applicant.id())) {
             takePlaceAgain(applicant);
             introduced(applicant.id(), applicant.incarnation(), 0);

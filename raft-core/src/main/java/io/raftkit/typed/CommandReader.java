@@ -91,15 +91,21 @@ final class CommandReader<C> implements RiskSource {
         } catch (IllegalArgumentException e) {
             String remedy = isEarlier
                     ? "An earlier version wrote it: start this node with a version that still reads it"
-                    : "If the field or type is new, upgrade this node, which then goes on; nothing is lost. To avoid"
-                            + " this, mark new fields and types with @Since, or let Codec.check return their version:"
-                            + " neither a lenient mapper nor a test of applicationVersion() in apply is enough. If you"
-                            + " have removed the field, declare a higher applicationVersion";
+                    : remedyWithinVersion(context);
             throw new StateMachineException(
                     "entry " + entry(context) + " has a command that counts on other nodes, but this version of the"
                             + " application cannot read it: " + e.getMessage() + ". " + remedy,
                     e);
         }
+    }
+
+    /** The likely cause comes first: with shapes, an addition is refused before it reaches the log. */
+    private static String remedyWithinVersion(ApplyContext context) {
+        String ifRemoved = "If you have removed the field, declare a higher applicationVersion";
+        String ifNew = "If the field or type is new, upgrade this node, which then goes on; nothing is lost. To avoid"
+                + " this, mark new fields and types with @Since, or let Codec.check return their version:"
+                + " neither a lenient mapper nor a test of applicationVersion() in apply is enough";
+        return context.features() >= Levels.SHAPES ? ifRemoved + ". " + ifNew : ifNew + ". " + ifRemoved;
     }
 
     /** Why {@link Codec#decode} refuses a command; empty if it does not. */

@@ -122,7 +122,8 @@ class JoinRequestsTest {
 
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
 
-        assertThat(joining.health().reason()).contains("start it with the version of the members");
+        assertThat(joining.health().reason())
+                .contains("says that n4 understands only feature level", "start it with the version of the members");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkit.typed;
 
+import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,6 +82,19 @@ class ChangedCommandsTest extends Deployments {
 
         restartAll(SECOND, 2);
         assertAllHave(100);
+    }
+
+    @Test
+    void refusalUnderAHoldNamesTheConfirmation() {
+        features = Levels.SHAPES;
+        startAll(SECOND, 1);
+        restart("n1", SECOND, 2);
+        restart("n2", SECOND, 2);
+        settings = builder -> builder.holdVersion(true);
+        restart("n3", SECOND, 2);
+        cluster.pass(ELECTION_TIMEOUT);
+
+        ids.forEach(id -> assertRefused(id, SECOND, new Second.Withdraw(5), "'raftkit version confirm 2'"));
     }
 
     @Test

@@ -32,6 +32,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node does with commands that it cannot read, and with results that it cannot write. */
@@ -144,6 +145,15 @@ class CheckedCommandsTest {
 
         assertAllHave(0);
         assertThat(cluster.leader().status().lastIndex()).isEqualTo(last);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, is new.*have removed", "3, have removed.*is new"})
+    void adviceForAnUnreadableEntryBeginsWithTheLikelyCause(int features, String order) {
+        CommandReader<Long> reader = new CommandReader<>(JsonCodec.of(Long.class));
+
+        assertThatThrownBy(() -> reader.read(context(features, Checked.YES), Bytes.utf8("{}")))
+                .hasMessageFindingMatch(order);
     }
 
     @Test

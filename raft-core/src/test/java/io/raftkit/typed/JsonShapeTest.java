@@ -121,6 +121,7 @@ class JsonShapeTest {
                         .changesSince(old.shape())
                         .get(1)
                         .text())
+                .containsSubsequence("@JsonProperty", "@JsonAlias", "refused during the upgrade")
                 .contains("Renamed.amount", "cents", "@JsonAlias(\"amount\")", "@JsonIgnoreProperties(\"amount\")");
     }
 

@@ -155,8 +155,12 @@ public final class CommandCheck {
         if (needed <= own && node.rollout().isUndecided(status, isOfSession)) {
             throw new NotLeaderException(cannotTell(status) + "application version " + needed + " is in force", null);
         }
+        boolean isHeld = settings.holdsVersion()
+                || !node.rollout().declarations().holders().isEmpty();
+        String condition = isHeld && needed <= own
+                ? "run version " + own + ", and 'raftkit version confirm " + own + "' has ended the hold"
+                : "have declared applicationVersion(" + needed + ")";
         throw new InvalidRequestException("the command needs application version " + needed + ", but the cluster is at "
-                + inForce + " (" + settings + " declares " + own + "): send it once all members have declared"
-                + " applicationVersion(" + needed + ")");
+                + inForce + " (" + settings + " declares " + own + "): send it once all members " + condition);
     }
 }

@@ -53,8 +53,9 @@ final class Comparison {
     /** Explains what looks like a rename. */
     static String rename(String owner, String lost, List<String> gained) {
         return "the field " + owner + "." + lost + " is gone, and " + owner + " has gained " + String.join(", ", gained)
-                + ". If it was renamed, put @JsonProperty(\"" + lost + "\") or @JsonAlias(\"" + lost
-                + "\") on the new field. If it was removed, put @JsonIgnoreProperties(\"" + lost + "\") on " + owner;
+                + ". If it was renamed, put @JsonProperty(\"" + lost + "\") on the new field. @JsonAlias(\"" + lost
+                + "\") also reads the old name, but commands with the new name are then refused during the upgrade."
+                + " If it was removed, put @JsonIgnoreProperties(\"" + lost + "\") on " + owner;
     }
 
     private void compare(Node old, Node now, String place) {
