@@ -69,7 +69,8 @@ class DeclaredMapTest extends StateMachineContract {
 
     @Test
     void mapsWithTheSameEntriesAreEqual() {
-        PersistentMap<String, Integer> empty = PersistentMap.empty();
+        PersistentMap<String, Integer> empty =
+                PersistentMap.<String, Integer>empty().frozen(key -> key, value -> value);
         PersistentMap<String, Integer> map = empty.with("b", 2).with("a", 1);
 
         assertThat((Object) empty.with("a", 1).with("b", 2))
