@@ -14,7 +14,6 @@ import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.NodeListener;
-import io.raftkit.spi.TimerSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -229,17 +228,18 @@ class TimersTest {
                 }));
     }
 
-    private static Arguments stuck(String reason, TimerSource<Bytes> source) {
+    private static Arguments stuck(String reason, Supplier<Optional<TimedCommand<Bytes>>> source) {
         return Arguments.of(reason, source);
     }
 
     @ParameterizedTest
     @MethodSource("stuckTimers")
-    void stuckTimerIsARiskOfTheLeaderAndDelaysNoOtherStateMachine(String reason, TimerSource<Bytes> source) {
+    void stuckTimerIsARiskOfTheLeaderAndDelaysNoOtherStateMachine(
+            String reason, Supplier<Optional<TimedCommand<Bytes>>> source) {
         class Stuck extends Alarms {
             @Override
             public Optional<TimedCommand<Bytes>> nextTimer() {
-                return source.nextTimer();
+                return source.get();
             }
         }
         start(

@@ -3,6 +3,7 @@ package io.raftkit.machines;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
@@ -15,6 +16,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,7 +102,12 @@ public final class Part implements RiskSource {
     public TimerSource<Bytes> addressed(TimerSource<Bytes> timers) {
         UnaryOperator<Bytes> addressing =
                 command -> isFirst && Address.in(command) == null ? command : address.on(command);
-        return () -> timers.nextTimer().map(timer -> timer.map(addressing));
+        return new TimerSource<>() {
+            @Override
+            public Optional<TimedCommand<Bytes>> nextTimer() {
+                return timers.nextTimer().map(timer -> timer.map(addressing));
+            }
+        };
     }
 
     /**

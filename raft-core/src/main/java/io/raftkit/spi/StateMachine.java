@@ -2,7 +2,6 @@ package io.raftkit.spi;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
-import io.raftkit.model.TimedCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -76,11 +75,6 @@ public interface StateMachine extends TimerSource<Bytes> {
      * session held. Called like {@link #apply}, at the same place in the log on every server.
      */
     default void sessionEnded(ApplyContext context, long session) {}
-
-    @Override
-    default Optional<TimedCommand<Bytes>> nextTimer() {
-        return Optional.empty();
-    }
 
     /**
      * The state machines, typed or not, to which this one passes its calls; none by default. A wrapper returns them, so

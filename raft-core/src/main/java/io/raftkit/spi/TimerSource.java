@@ -22,5 +22,7 @@ public interface TimerSource<C> {
      * <p>Called often on the apply loop: it must be cheap, must not change the state, and must not use a clock. A
      * wrapper passes the call on.
      */
-    Optional<TimedCommand<C>> nextTimer();
+    default Optional<TimedCommand<C>> nextTimer() {
+        return Optional.empty();
+    }
 }

@@ -1,6 +1,5 @@
 package io.raftkit.typed;
 
-import io.raftkit.model.TimedCommand;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -38,9 +37,4 @@ public interface TypedStateMachine<C, Q, R> extends TimerSource<C> {
 
     /** A client's session has ended. See {@link StateMachine#sessionEnded}. */
     default void sessionEnded(ApplyContext context, long session) {}
-
-    @Override
-    default Optional<TimedCommand<C>> nextTimer() {
-        return Optional.empty();
-    }
 }
