@@ -14,6 +14,7 @@ import io.raftkit.Session;
 import io.raftkit.StateMachines;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.spring.Applications.Plain;
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
 import io.raftkit.server.RaftServer;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -249,7 +249,7 @@ class BeansIT {
     }
 
     @Test
-    void heldBeanGoesBackWithoutAPropertyUntilTheEndpointConfirmsIt() throws InterruptedException {
+    void heldBeanGoesBackWithoutAPropertyUntilItIsConfirmed() throws InterruptedException {
         for (Class<?> release : List.of(Plain.class, Host.class, Plain.class)) {
             try (var context = startAlone(release, "settings.hold-version=true")) {
                 Coordination coordination = context.getBean(Coordination.class);
@@ -260,13 +260,10 @@ class BeansIT {
         }
         var held = startAlone(Host.class, "settings.hold-version=true");
         await(held.getBean(Coordination.class).server().node()::awaitsConfirmation);
-        ClusterEndpoint endpoint = new ClusterEndpoint(held.getBean(ClusterLink.class));
-        assertThat(endpoint.describe())
-                .containsEntry("applicationVersion", 0)
-                .containsEntry("supportedApplicationVersion", 1);
+        ClusterLink link = held.getBean(ClusterLink.class);
 
-        assertThatThrownBy(() -> endpoint.change("confirm", "2")).isInstanceOf(InvalidEndpointRequestException.class);
-        endpoint.change("confirm", "1");
+        assertThatThrownBy(() -> link.confirmVersion(2).join()).hasCauseInstanceOf(InvalidRequestException.class);
+        link.confirmVersion(1).join();
         assertThat(note(held, "a")).isEqualTo("a");
     }
 

@@ -149,6 +149,16 @@ class SpringSampleIT {
     }
 
     private static void actuatorChangesTheClusterIfAllowed(SampleInstances instances) throws Exception {
+        assertThat(instances.actuator(1, "raftkit", "").body())
+                .contains("\"applicationVersion\":0", "\"supportedApplicationVersion\":0");
+        assertThat(instances
+                        .actuator(1, "raftkit/confirm", "{\"target\": \"0\"}")
+                        .body())
+                .isEqualTo("{\"applicationVersion\":0}");
+        assertThat(instances
+                        .actuator(1, "raftkit/confirm", "{\"target\": \"2\"}")
+                        .statusCode())
+                .isEqualTo(400);
         assertThat(instances
                         .actuator(1, "raftkit/revoke", "{\"target\": \"lock/free\"}")
                         .body())
