@@ -17,6 +17,9 @@ import java.util.concurrent.CompletableFuture;
 public final class Openings {
     private static final int MAX_RUNNING = 512;
 
+    /** About 10 MiB. A limit in time alone would let a flood fill the heap. */
+    private static final int MAX_WAITING = 20_000;
+
     /** A link whose openings are limited. */
     public interface Owner {
         Openings openings();
@@ -46,8 +49,9 @@ public final class Openings {
             running++;
             return () -> begin(opening);
         }
-        if (!waiting.isEmpty()
-                && opening.since() - waiting.getFirst().since() > maxWaitNanos() / (isOverloaded ? 2 : 1)) {
+        long longestWait =
+                waiting.isEmpty() ? 0 : opening.since() - waiting.getFirst().since();
+        if (waiting.size() >= MAX_WAITING || longestWait > maxWaitNanos() / (isOverloaded ? 2 : 1)) {
             return () -> refuse(opening);
         }
         waiting.add(opening);

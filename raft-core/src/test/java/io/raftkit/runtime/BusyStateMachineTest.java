@@ -200,6 +200,15 @@ class BusyStateMachineTest {
     }
 
     @Test
+    void openingsThatWaitAreBounded() {
+        List<CompletableFuture<Session>> openings =
+                Stream.generate(() -> Session.open(leader)).limit(512 + 20_000).toList();
+
+        assertThat(openings).noneMatch(CompletableFuture::isDone);
+        assertThat(BusyLeader.isRefused(Session.open(leader))).isTrue();
+    }
+
+    @Test
     void slowQueriesBehindQuickOnesAreTimedOneByOne() {
         var unused = burst(2, 0);
         List<CompletableFuture<Bytes>> slow = burst(2, 7000);
