@@ -34,12 +34,12 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SliceRule;
-import io.raftkit.typed.ProtobufCodec;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
@@ -160,8 +160,8 @@ class ArchitectureTest {
 
     @Test
     void onlyTheCodecTouchesProtobuf() {
-        DescribedPredicate<JavaClass> codec =
-                resideInAPackage(ROOT + ".codec..").or(JavaClass.Predicates.belongToAnyOf(ProtobufCodec.class));
+        String ofCommands = ROOT + ".typed.(ProtobufCodec|DescribedProtobuf)([$].*)?";
+        var codec = resideInAPackage(ROOT + ".codec..").or(HasName.Predicates.nameMatching(ofCommands));
         DescribedPredicate<JavaClass> protobuf = resideInAPackage("com.google.protobuf..");
         noClasses().that(not(codec)).should().dependOnClassesThat(protobuf).check(ALL);
         assertThat(OURS.that(codec))
