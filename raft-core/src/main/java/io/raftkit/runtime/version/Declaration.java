@@ -13,15 +13,6 @@ import java.util.List;
  * @param parts one for each state machine, the unnamed one first; none if no shape is known
  */
 public record Declaration(int version, List<PartShapes> parts) {
-    /**
-     * The encoded shapes of one state machine; empty where a type cannot describe itself.
-     *
-     * @param name empty for a state machine that does not share its log
-     */
-    public record PartShapes(String name, Bytes commands, Bytes state) {
-        static final PartShapes UNKNOWN = new PartShapes("", Bytes.EMPTY, Bytes.EMPTY);
-    }
-
     /** A single state machine gets a name when it becomes the first of several. */
     PartShapes part(String name, boolean isFirst) {
         if (isFirst

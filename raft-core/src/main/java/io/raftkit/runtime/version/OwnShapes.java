@@ -9,7 +9,6 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.node.Risks;
 import io.raftkit.runtime.state.ApplicationState;
-import io.raftkit.runtime.version.Declaration.PartShapes;
 import io.raftkit.shapes.Change;
 import io.raftkit.shapes.CommandProbe;
 import io.raftkit.shapes.Described;
