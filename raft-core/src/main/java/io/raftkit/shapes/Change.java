@@ -10,7 +10,7 @@ public record Change(Kind kind, String text) {
     public enum Kind {
         /** It has a further field, type or constant, or a wider type, and reads all values. */
         ADDITION,
-        /** It lacks a field, and is told to ignore it. */
+        /** It lacks a field that it declares as removed, and ignores it. */
         IGNORED_FIELD,
         /** It lacks a field, which it ignores only in values of earlier versions. */
         LOST_FIELD,
