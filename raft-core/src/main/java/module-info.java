@@ -23,6 +23,7 @@ module io.raftkit.core {
     exports io.raftkit.runtime;
 
     // Not API. Build tools put raft-testkit on the class path, which no qualified export reaches.
+    exports io.raftkit.deployment;
     exports io.raftkit.session;
     exports io.raftkit.codec.v1 to
             com.google.protobuf;

@@ -1,5 +1,6 @@
 package io.raftkit;
 
+import io.raftkit.deployment.LocalHost;
 import io.raftkit.host.ClientPorts;
 import io.raftkit.host.GroupNames;
 import io.raftkit.host.GroupPlan;
@@ -52,6 +53,10 @@ import org.slf4j.LoggerFactory;
 public final class RaftHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
 
+    static {
+        LocalHost.findWith(host -> ((RaftHost) host).steps);
+    }
+
     private final HostSettings settings;
     private final @Nullable Consumer<GroupBuilder> setup;
     private final HostedNodes nodes = new HostedNodes();
@@ -59,6 +64,7 @@ public final class RaftHost implements AutoCloseable {
     private final Placement placement;
     private final ClientPorts clientPorts;
     private final MissingReplicas missing;
+    private final HostSteps steps;
     private final List<RiskSource> riskSources = new CopyOnWriteArrayList<>();
 
     RaftHost(HostSettings settings, HostPorts ports, @Nullable Consumer<GroupBuilder> setup) {
@@ -76,6 +82,7 @@ public final class RaftHost implements AutoCloseable {
         replicas.shared().transport().listen(missing);
         riskSources.addAll(List.of(replicas.shared(), missing));
         Optional.ofNullable(ports.directory()).ifPresent(riskSources::add);
+        this.steps = new HostSteps(this, replicas);
     }
 
     /** Creates a builder without settings. */

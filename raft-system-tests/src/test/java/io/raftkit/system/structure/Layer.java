@@ -19,6 +19,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer LIBRARIES = layer("libraries..");
     static final Layer MODEL = layer("model..");
     static final Layer ERROR = layer("error..", MODEL);
+    static final Layer DEPLOYMENT = layer("deployment..", MODEL, ERROR);
     static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
     static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
     static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI);
@@ -29,20 +30,22 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer RUNTIME =
             layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
-    static final Layer HOST = layer("host..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, RUNTIME);
+    static final Layer HOST = layer("host..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, RUNTIME);
     static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
-    static final Layer API =
-            layer("", MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
+    static final Layer API = layer(
+            "", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);
     static final Layer TYPED = layer("typed..", MODEL, ERROR, SPI, SHAPES, API, LIBRARIES);
     static final Layer NETTY = layer("transport.netty..", MODEL, ERROR, CONSENSUS, SPI, CODEC, LIBRARIES);
-    static final Layer CLIENT = layer("client..", MODEL, ERROR, SPI, MACHINES, SESSION, RUNTIME, API, CODEC, NETTY);
+    static final Layer CLIENT =
+            layer("client..", DEPLOYMENT, MODEL, ERROR, SPI, MACHINES, SESSION, RUNTIME, API, CODEC, NETTY);
     static final Layer MAPDB = layer("storage.mapdb..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, TYPED, LIBRARIES);
     static final Layer ROCKSDB = layer("storage.rocksdb..", MODEL, ERROR, SPI, DAMAGE, TYPED);
     static final Layer SNAPSHOT = layer("snapshot..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, LIBRARIES, TYPED);
     static final Layer METRICS = layer("metrics..", MODEL, ERROR, SPI, API);
     static final Layer SERVER = layer(
             "server..",
+            DEPLOYMENT,
             MODEL,
             ERROR,
             SPI,
@@ -62,6 +65,7 @@ record Layer(String packages, List<Layer> mayUse) {
             layer("coordination.spring..", MODEL, ERROR, SPI, RUNTIME, API, TYPED, NETTY, CLIENT, SERVER, COORDINATION);
     static final Layer CLI = layer(
             "cli..",
+            DEPLOYMENT,
             MODEL,
             ERROR,
             SPI,
@@ -78,8 +82,20 @@ record Layer(String packages, List<Layer> mayUse) {
             SNAPSHOT,
             SERVER,
             COORDINATION);
-    static final Layer TESTKIT =
-            layer("testkit..", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME, API, RECOVERY, MEMORY, CODEC, TYPED);
+    static final Layer TESTKIT = layer(
+            "testkit..",
+            DEPLOYMENT,
+            MODEL,
+            ERROR,
+            CONSENSUS,
+            SPI,
+            SESSION,
+            RUNTIME,
+            API,
+            RECOVERY,
+            MEMORY,
+            CODEC,
+            TYPED);
     static final Layer EXAMPLES = layer(
             "examples..",
             MODEL,
@@ -121,6 +137,7 @@ record Layer(String packages, List<Layer> mayUse) {
                 SHAPES,
                 SESSION,
                 RUNTIME,
+                DEPLOYMENT,
                 HOST,
                 API,
                 TYPED,

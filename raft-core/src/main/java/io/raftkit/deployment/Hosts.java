@@ -1,0 +1,17 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.NodeId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The hosts of a deployment, as a job reaches them: at their client ports, over HTTP, or in a simulation. */
+public interface Hosts {
+    /** Fails if no host answers. */
+    CompletableFuture<Survey> survey();
+
+    /** Runs a step on a host of the last survey. */
+    CompletableFuture<Void> run(NodeId host, Step step);
+
+    /** Completes after this time. */
+    CompletableFuture<Void> after(Duration delay);
+}

@@ -1,0 +1,48 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * All hosts of a deployment that could be found, and their groups.
+ *
+ * @param hosts those that have answered
+ * @param silent the others that a host or a group names, each with the reason
+ */
+public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, String> silent) {
+    /** Sorted by name. A replica that knows no cluster counts for the only one of its name. */
+    public List<SurveyedGroup> groups() {
+        SortedMap<GroupId, Map<ClusterId, SortedMap<NodeId, ReplicaFacts>>> byName = new TreeMap<>();
+        hosts.forEach((id, host) -> host.replicas()
+                .forEach(replica -> byName.computeIfAbsent(replica.group(), name -> new LinkedHashMap<>())
+                        .computeIfAbsent(replica.cluster(), cluster -> new TreeMap<>())
+                        .put(id, replica)));
+        List<SurveyedGroup> groups = new ArrayList<>();
+        byName.forEach((name, clusters) -> {
+            SortedMap<NodeId, ReplicaFacts> unknown = clusters.size() == 2 ? clusters.remove(ClusterId.NONE) : null;
+            clusters.forEach((cluster, replicas) -> {
+                if (unknown != null) {
+                    replicas.putAll(unknown);
+                }
+                groups.add(new SurveyedGroup(name, cluster, replicas));
+            });
+        });
+        return groups;
+    }
+
+    /** Why groups may be missing, apart from those that are only on the hosts that are known to be lost. */
+    public List<String> gaps(Set<NodeId> lost) {
+        return silent.entrySet().stream()
+                .filter(host -> !lost.contains(host.getKey()))
+                .map(host -> "host " + host.getKey() + " has not answered: " + host.getValue())
+                .toList();
+    }
+}

@@ -1,0 +1,41 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * One cluster in a {@link Survey}. Several can have the same name.
+ *
+ * @param replicas those of the hosts that have answered, members or not
+ */
+public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, ReplicaFacts> replicas) {
+    /** The replica that leads in the highest term. It may have been deposed. */
+    public Optional<NodeId> leader() {
+        return statuses()
+                .filter(NodeStatus::isLeader)
+                .max(Comparator.comparingLong(NodeStatus::term))
+                .map(NodeStatus::id);
+    }
+
+    /** As the leader knows it, otherwise the latest of any replica; without members if none knows one. */
+    public Configuration configuration() {
+        return statuses()
+                .max(Comparator.comparingLong((NodeStatus each) -> each.isLeader() ? each.term() : 0)
+                        .thenComparingLong(NodeStatus::configurationIndex))
+                .map(NodeStatus::configuration)
+                .orElseGet(() -> new Configuration(cluster, List.of()));
+    }
+
+    private Stream<NodeStatus> statuses() {
+        return replicas.values().stream().map(ReplicaFacts::status).filter(Objects::nonNull);
+    }
+}
