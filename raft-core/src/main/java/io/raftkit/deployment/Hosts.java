@@ -14,4 +14,9 @@ public interface Hosts {
 
     /** Completes after this time. */
     CompletableFuture<Void> after(Duration delay);
+
+    /** Whether all further steps would fail like this one, as with a wrong token. */
+    default boolean isFinal(Throwable failure) {
+        return false;
+    }
 }

@@ -1,0 +1,92 @@
+package io.raftkit.cli.cluster;
+
+import io.raftkit.deployment.Goal;
+import io.raftkit.deployment.Hosts;
+import io.raftkit.deployment.Job;
+import io.raftkit.deployment.Plan;
+import io.raftkit.deployment.Task;
+import io.raftkit.model.NodeId;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Option;
+
+/** The options of a command that runs a job on hosts, and its output. */
+public final class JobOptions {
+    @Option(names = "--plan", description = "Print what would be done, and change nothing.")
+    private boolean isPlan;
+
+    @Option(
+            names = "--without",
+            split = ",",
+            paramLabel = "HOST",
+            description = "Hosts that need not answer. Groups that only they have are not seen.")
+    private List<NodeId> absent = List.of();
+
+    /** Whether nothing may be changed. */
+    public boolean isPlan() {
+        return isPlan;
+    }
+
+    /** Whether any of these options is given. */
+    public boolean isGiven() {
+        return isPlan || !absent.isEmpty();
+    }
+
+    /** Prints the plan with {@code --plan}. Otherwise runs the job, and prints {@code done} if it succeeds. */
+    public void run(ServerOptions on, Hosts hosts, Goal goal, String done) throws IOException {
+        if (isPlan) {
+            printPlan(on, hosts, goal);
+            return;
+        }
+        List<String> warnings = await(new Job(hosts, goal, Set.copyOf(absent)).run(on::progress));
+        if (on.isJson()) {
+            on.out()
+                    .println(ServerOptions.JSON
+                            .createObjectNode()
+                            .put("done", done)
+                            .putPOJO("warnings", warnings));
+        } else {
+            on.done(warnings.isEmpty() ? done : done + "; see the warnings above");
+        }
+    }
+
+    /** Fails after printing if the job could not be completed. */
+    public void printPlan(ServerOptions on, Hosts hosts, Goal goal) throws IOException {
+        Plan plan = await(new Job(hosts, goal, Set.copyOf(absent)).plan());
+        List<String> tasks = plan.tasks().stream().map(Task::toString).toList();
+        if (on.isJson()) {
+            on.out()
+                    .println(ServerOptions.JSON
+                            .createObjectNode()
+                            .putPOJO("tasks", tasks)
+                            .putPOJO("waits", plan.waits())
+                            .putPOJO("warnings", plan.warnings())
+                            .putPOJO("obstacles", plan.obstacles()));
+        }
+        tasks.forEach(on::progress);
+        plan.waits().forEach(line -> on.progress("waits for " + line));
+        plan.warnings().forEach(line -> on.progress("warning: " + line));
+        on.progress("the plan has " + HostsSummary.count(tasks.size(), "task") + "; nothing was changed");
+        if (!plan.obstacles().isEmpty()) {
+            throw new IOException("the job cannot be completed: " + String.join("; ", plan.obstacles()));
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> work) throws IOException {
+        try {
+            return work.get();
+        } catch (ExecutionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new IOException(cause.getMessage(), cause);
+        } catch (InterruptedException e) {
+            work.cancel(false);
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the job was interrupted: repeat it to continue");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftkit.client;
+
+import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.call.Calls;
+import io.raftkit.client.call.Servers;
+import io.raftkit.deployment.Job;
+import io.raftkit.deployment.Task;
+import io.raftkit.model.NodeId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A change of many groups, from {@link RemoteHosts}. Nothing happens until it is {@linkplain #run run}. It runs in this
+ * client and stores nothing: after an interruption, run it again, from any client. Run one job at a time. The hosts
+ * must run 0.4.0 or later.
+ *
+ * <p>Both futures fail with {@code InvalidRequestException} if the request does not fit the hosts, and with {@code
+ * UnreachableException} if a host does not answer at the start.
+ */
+public final class HostJob {
+    private final Calls calls;
+    private final Job job;
+
+    HostJob(Calls calls, Job job) {
+        this.calls = calls;
+        this.job = job;
+    }
+
+    /** This job, but these hosts need not answer. It does not see groups that only they have. */
+    public HostJob without(Collection<NodeId> down) {
+        return new HostJob(calls, new Job(job.hosts(), job.goal(), Set.copyOf(down)));
+    }
+
+    /** What the job would do now. Changes nothing. */
+    public CompletableFuture<JobPlan> plan() {
+        return answer(job.plan()
+                .thenApply(plan -> new JobPlan(
+                        plan.tasks().stream().map(Task::toString).toList(),
+                        plan.waits(),
+                        plan.warnings(),
+                        plan.obstacles())));
+    }
+
+    /**
+     * Changes a few groups at a time, until the hosts report the result. A group that fails does not stop the others.
+     * If the future is cancelled, work on no further group begins.
+     *
+     * @param progress gets lines for an operator, one call at a time; must not block
+     * @return the {@linkplain JobPlan#warnings warnings}; fails with {@code OutcomeUnknownException} if work is left
+     */
+    public CompletableFuture<List<String>> run(Consumer<String> progress) {
+        return answer(job.run(progress));
+    }
+
+    private <T> CompletableFuture<T> answer(CompletableFuture<T> work) {
+        CompletableFuture<T> answer = calls.newAnswer();
+        Servers servers = calls.servers();
+        Runnable stop = () -> answer.completeExceptionally(servers.stopped());
+        servers.onClose(stop);
+        var unused = work.handle((result, failure) ->
+                failure == null ? answer.complete(result) : answer.completeExceptionally(FailureCode.cause(failure)));
+        var alsoUnused = answer.whenComplete((result, failure) -> {
+            servers.forget(stop);
+            work.cancel(false);
+        });
+        return answer;
+    }
+}

@@ -1,0 +1,49 @@
+package io.raftkit.deployment;
+
+import io.raftkit.error.UnreachableException;
+import io.raftkit.model.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * A goal for some hosts. It stores nothing, so a repeated run continues an interrupted one.
+ *
+ * @param absent hosts that need not answer, besides those that the goal calls lost
+ */
+public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
+    public Job(Hosts hosts, Goal goal) {
+        this(hosts, goal, Set.of());
+    }
+
+    /** What {@link #run} would begin with. Changes nothing. */
+    public CompletableFuture<Plan> plan() {
+        return hosts.survey().thenApply(survey -> {
+            goal.check(survey);
+            return goal.plan(complete(survey), List.of());
+        });
+    }
+
+    /**
+     * Completes when a survey shows the goal, with the warnings of all plans. If the future is cancelled, no further
+     * task begins. Fails with {@code OutcomeUnknownException} if work is left.
+     *
+     * @param progress gets lines for the operator, one call at a time
+     */
+    public CompletableFuture<List<String>> run(Consumer<String> progress) {
+        return new Runner(this, progress).start();
+    }
+
+    Survey complete(Survey survey) {
+        Set<NodeId> excused = new TreeSet<>(absent);
+        excused.addAll(goal.lost());
+        List<String> gaps = survey.gaps(excused);
+        if (!gaps.isEmpty()) {
+            throw new UnreachableException("the survey of the hosts may be incomplete: " + String.join("; ", gaps)
+                    + ". Repeat this when all hosts answer, or name those that are down with --without");
+        }
+        return survey;
+    }
+}

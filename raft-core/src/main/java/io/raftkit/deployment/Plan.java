@@ -1,0 +1,66 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.GroupId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** What a {@link Goal} finds missing in one survey. The goal is reached if there are only warnings. */
+public final class Plan {
+    private final Map<String, Task> tasks = new LinkedHashMap<>();
+    private final List<String> waits = new ArrayList<>();
+    private final Map<String, List<GroupId>> obstacles = new LinkedHashMap<>();
+    private final Map<String, List<GroupId>> warnings = new LinkedHashMap<>();
+
+    /** Tasks of the same subject become one, and run in this order. Others run side by side. */
+    public void add(Task task) {
+        tasks.merge(task.subject(), task, Task::then);
+    }
+
+    /** A condition that should end by itself, such as an election. */
+    public void await(GroupId group, String condition) {
+        waits.add(Task.subject(group) + ": " + condition);
+    }
+
+    /** A condition that the operator must mend. The job does all other work, and then fails. */
+    public void block(GroupId group, String reason) {
+        obstacles.computeIfAbsent(reason, key -> new ArrayList<>()).add(group);
+    }
+
+    /** A flaw of the result that does not fail the job. */
+    public void warn(GroupId group, String flaw) {
+        warnings.computeIfAbsent(flaw, key -> new ArrayList<>()).add(group);
+    }
+
+    public List<Task> tasks() {
+        return List.copyOf(tasks.values());
+    }
+
+    public List<String> waits() {
+        return List.copyOf(waits);
+    }
+
+    /** One line for each reason, which names its groups. */
+    public List<String> obstacles() {
+        return lines(obstacles);
+    }
+
+    /** One line for each flaw, which names its groups. */
+    public List<String> warnings() {
+        return lines(warnings);
+    }
+
+    private static List<String> lines(Map<String, List<GroupId>> groupsByText) {
+        List<String> lines = new ArrayList<>();
+        groupsByText.forEach(
+                (text, groups) -> lines.add((groups.size() == 1 ? "group " : "groups ") + names(groups) + ": " + text));
+        return lines;
+    }
+
+    static String names(Collection<?> all) {
+        return all.stream().map(Object::toString).collect(Collectors.joining(", "));
+    }
+}

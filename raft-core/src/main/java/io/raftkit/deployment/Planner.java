@@ -1,0 +1,190 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Chooses the hosts of new replicas, for all jobs. It is pure: the same survey and the same calls give the same hosts.
+ * One object makes one plan, and counts its own choices.
+ *
+ * <p>A candidate has answered, is not drained, and has room. Among the candidates, these rules decide in turn:
+ *
+ * <ol>
+ *   <li>the fewest members of the group in its zone; a host without a zone is a zone of its own
+ *   <li>the fewest failed attempts to give it this group
+ *   <li>it is catching up already, after an interrupted move
+ *   <li>the fewest groups
+ *   <li>the fewest groups in common with the other members, so that many hosts share the work when one dies
+ *   <li>the lowest id
+ * </ol>
+ */
+public final class Planner {
+    private final Survey survey;
+    private final Set<NodeId> targets;
+
+    // Only for look-up: no result depends on their order.
+    private final Map<NodeId, Integer> loads = new HashMap<>();
+    private final Map<NodeId, Integer> arrivals = new HashMap<>();
+    private final Map<List<NodeId>, Integer> common = new HashMap<>();
+    private final Map<String, List<NodeId>> failures = new HashMap<>();
+    private final Map<GroupId, Set<NodeId>> catchingUp = new HashMap<>();
+
+    public Planner(Survey survey) {
+        this(survey, Set.of());
+    }
+
+    /** Leaves some groups out of the loads, until the caller {@linkplain #count counts} or places them. */
+    public Planner(Survey survey, Set<GroupId> uncounted) {
+        this.survey = survey;
+        this.targets = new TreeSet<>(survey.hosts().keySet());
+        for (SurveyedGroup group : survey.groups()) {
+            Configuration configuration = group.configuration();
+            if (!uncounted.contains(group.name())) {
+                count(configuration.voters());
+            }
+            configuration.members().stream()
+                    .filter(member -> !member.isVoter() && group.replicas().containsKey(member.id()))
+                    .forEach(member -> catchingUp
+                            .computeIfAbsent(group.name(), name -> new HashSet<>())
+                            .add(member.id()));
+        }
+    }
+
+    /** Chooses only among these hosts, unless there are none. */
+    public Planner onlyTo(Collection<NodeId> hosts) {
+        if (!hosts.isEmpty()) {
+            targets.retainAll(hosts);
+        }
+        return this;
+    }
+
+    /** Prefers other hosts to the targets of these tasks. */
+    public Planner avoid(List<Task> failed) {
+        for (Task task : failed) {
+            if (task.target() != null) {
+                failures.computeIfAbsent(task.subject(), key -> new ArrayList<>())
+                        .add(task.target());
+            }
+        }
+        return this;
+    }
+
+    /** Counts a group that these hosts have already. */
+    public void count(Collection<NodeId> members) {
+        List<NodeId> counted = new ArrayList<>();
+        for (NodeId member : members) {
+            count(member, counted, 1);
+            counted.add(member);
+        }
+    }
+
+    private void count(NodeId host, Collection<NodeId> others, int change) {
+        loads.merge(host, change, Integer::sum);
+        for (NodeId other : others) {
+            common.merge(List.of(host, other), change, Integer::sum);
+            common.merge(List.of(other, host), change, Integer::sum);
+        }
+    }
+
+    /** Counts a member that leaves a group. */
+    void leave(NodeId host, Collection<NodeId> staying) {
+        count(host, staying, -1);
+    }
+
+    /** The further hosts that bring a group to this number of replicas; fewer if there are too few candidates. */
+    public List<Endpoint> complete(GroupId group, Collection<NodeId> present, int replicas) {
+        List<NodeId> members = new ArrayList<>(present);
+        List<Endpoint> further = new ArrayList<>();
+        for (int i = present.size(); i < replicas; i++) {
+            choose(group, members, Set.of()).ifPresent(host -> {
+                members.add(host.id());
+                further.add(host);
+            });
+        }
+        return further;
+    }
+
+    /** One more host beside the members that stay; empty if there is no candidate. */
+    public Optional<Endpoint> choose(GroupId group, Collection<NodeId> staying, Collection<NodeId> excluded) {
+        Optional<NodeId> best = targets.stream()
+                .filter(host -> !staying.contains(host) && !excluded.contains(host) && takes(host, group))
+                .min(Comparator.comparingInt((NodeId host) -> inZoneOf(host, staying))
+                        .thenComparingInt(host -> failures(host, group))
+                        .thenComparing(host -> !isCatchingUp(host, group))
+                        .thenComparingInt(this::load)
+                        .thenComparingInt(host -> inCommon(host, staying))
+                        .thenComparing(Comparator.naturalOrder()));
+        best.ifPresent(host -> {
+            count(host, staying, 1);
+            arrivals.merge(host, isCatchingUp(host, group) ? 0 : 1, Integer::sum);
+        });
+        return best.map(host -> facts(host).endpoint());
+    }
+
+    /** Warns if one zone has a majority of these voters. */
+    public void checkZones(GroupId group, Collection<NodeId> voters, Plan plan) {
+        voters.stream()
+                .filter(host -> isInMajorityZone(host, voters))
+                .findFirst()
+                .ifPresent(host -> plan.warn(
+                        group,
+                        "a majority is in zone " + zone(host)
+                                + ", and fails with it: 'raftkit host fill' a host in a further zone"));
+    }
+
+    boolean isInMajorityZone(NodeId host, Collection<NodeId> voters) {
+        return voters.size() > 1 && inZoneOf(host, voters) > voters.size() / 2;
+    }
+
+    boolean takes(NodeId host, GroupId group) {
+        HostFacts facts = facts(host);
+        return !facts.isDrained() && (facts.room() > arrivals.getOrDefault(host, 0) || isCatchingUp(host, group));
+    }
+
+    boolean isCatchingUp(NodeId host, GroupId group) {
+        return catchingUp.getOrDefault(group, Set.of()).contains(host);
+    }
+
+    int failures(NodeId host, GroupId group) {
+        return Collections.frequency(failures.getOrDefault(Task.subject(group), List.of()), host);
+    }
+
+    int load(NodeId host) {
+        return loads.getOrDefault(host, 0);
+    }
+
+    int inZoneOf(NodeId host, Collection<NodeId> members) {
+        String zone = zone(host);
+        return zone.isEmpty()
+                ? 0
+                : (int) members.stream().filter(each -> zone(each).equals(zone)).count();
+    }
+
+    private int inCommon(NodeId host, Collection<NodeId> members) {
+        return members.stream()
+                .mapToInt(each -> common.getOrDefault(List.of(host, each), 0))
+                .sum();
+    }
+
+    private String zone(NodeId host) {
+        return survey.hosts().containsKey(host) ? facts(host).zone() : "";
+    }
+
+    private HostFacts facts(NodeId host) {
+        return Objects.requireNonNull(survey.hosts().get(host));
+    }
+}

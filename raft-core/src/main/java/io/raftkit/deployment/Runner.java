@@ -1,0 +1,218 @@
+package io.raftkit.deployment;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.OutcomeUnknownException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * One run of a {@link Job}, in rounds: survey, plan, run the tasks a few at a time. It has no thread and no clock: its
+ * events run one at a time, on the threads that complete the futures of {@link Hosts}.
+ */
+final class Runner {
+    /** For each subject, and for surveys in a row. */
+    static final int MAX_ATTEMPTS = 5;
+
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+    private static final Duration POLL = Duration.ofMillis(500);
+    private static final int MAX_IDLE_POLLS = 120;
+    private static final int POLLS_PER_LINE = 10;
+    private static final int MAX_REASONS = 10;
+
+    private final Job job;
+    private final Consumer<String> progress;
+    private final CompletableFuture<List<String>> result = new CompletableFuture<>();
+    private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger pendingEvents = new AtomicInteger();
+
+    private final Queue<Task> queued = new ArrayDeque<>();
+    private final List<Task> failed = new ArrayList<>();
+    private final Set<String> succeeded = new HashSet<>();
+    private final Set<String> warnings = new LinkedHashSet<>();
+
+    /** For each subject, why its attempts have not helped. */
+    private final Map<String, List<String>> setbacks = new HashMap<>();
+
+    private int running;
+    private int done;
+    private int total;
+    private int failuresInRound;
+    private int idlePolls;
+    private int fewestWaits = Integer.MAX_VALUE;
+
+    Runner(Job job, Consumer<String> progress) {
+        this.job = job;
+        this.progress = progress;
+    }
+
+    CompletableFuture<List<String>> start() {
+        when(job::plan, this::follow, result::completeExceptionally);
+        return result;
+    }
+
+    private void survey(int attempt) {
+        when(
+                () -> job.hosts().survey().thenApply(job::complete),
+                survey -> follow(job.goal().plan(survey, List.copyOf(failed))),
+                failure -> {
+                    if (attempt < MAX_ATTEMPTS) {
+                        after(RETRY_PAUSE.multipliedBy(attempt), () -> survey(attempt + 1));
+                    } else {
+                        fail(List.of(reason(failure)));
+                    }
+                });
+    }
+
+    private void follow(Plan plan) {
+        for (String warning : plan.warnings()) {
+            if (warnings.add(warning)) {
+                progress.accept("warning: " + warning);
+            }
+        }
+        plan.tasks().stream()
+                .filter(task -> setbacks(task).size() < MAX_ATTEMPTS)
+                .sorted(Comparator.comparingInt(task -> setbacks(task).size()))
+                .forEach(queued::add);
+        if (queued.isEmpty()) {
+            awaitOrEnd(plan);
+            return;
+        }
+        total = done + queued.size();
+        failuresInRound = 0;
+        fewestWaits = Integer.MAX_VALUE;
+        startTasks();
+    }
+
+    private void startTasks() {
+        while (running < job.goal().concurrency() && !queued.isEmpty() && !result.isDone()) {
+            Task task = queued.remove();
+            running++;
+            when(() -> task.work().apply(job.hosts()), nothing -> succeeded(task), failure -> failed(task, failure));
+        }
+    }
+
+    private void succeeded(Task task) {
+        progress.accept("[" + ++done + "/" + total + "] " + task);
+        if (!succeeded.add(task.toString())) {
+            setbacks(task).add("it was done, but the hosts do not show the result");
+        }
+        ended(task);
+    }
+
+    private void failed(Task task, Throwable failure) {
+        if (job.hosts().isFinal(failure)) {
+            result.completeExceptionally(failure);
+            return;
+        }
+        progress.accept(task + ": failed: " + reason(failure));
+        failed.add(task);
+        setbacks(task).add(reason(failure));
+        // A host may have died. Unlike a refusal, each further task for it would take a timeout.
+        if (!(failure instanceof InvalidRequestException)
+                && ++failuresInRound >= job.goal().concurrency()) {
+            queued.clear();
+        }
+        ended(task);
+    }
+
+    private void ended(Task task) {
+        running--;
+        startTasks();
+        if (running == 0) {
+            int pauses = setbacks(task).size() % MAX_ATTEMPTS; // none after the last attempt
+            after(RETRY_PAUSE.multipliedBy(pauses), () -> survey(1));
+        }
+    }
+
+    private void awaitOrEnd(Plan plan) {
+        List<String> waits = plan.waits();
+        if (waits.size() < fewestWaits) {
+            fewestWaits = waits.size();
+            idlePolls = 0;
+        }
+        if (!waits.isEmpty() && ++idlePolls <= MAX_IDLE_POLLS) {
+            if (idlePolls % POLLS_PER_LINE == 1) {
+                progress.accept("waiting for " + first(1, waits));
+            }
+            after(POLL, () -> survey(1));
+            return;
+        }
+        List<String> left = new ArrayList<>(plan.obstacles());
+        plan.tasks()
+                .forEach(task -> left.add(task.subject() + ": " + setbacks(task).get(MAX_ATTEMPTS - 1)));
+        left.addAll(waits);
+        if (left.isEmpty()) {
+            result.complete(List.copyOf(warnings));
+        } else {
+            fail(left);
+        }
+    }
+
+    private void fail(List<String> reasons) {
+        result.completeExceptionally(new OutcomeUnknownException(
+                "the job is not complete; mend this, and repeat it: " + first(MAX_REASONS, reasons)));
+    }
+
+    private static String first(int count, List<String> lines) {
+        return lines.stream().limit(count).collect(Collectors.joining("; "))
+                + (lines.size() > count ? " (and " + (lines.size() - count) + " more)" : "");
+    }
+
+    private List<String> setbacks(Task task) {
+        return setbacks.computeIfAbsent(task.subject(), subject -> new ArrayList<>());
+    }
+
+    private static String reason(Throwable failure) {
+        return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+
+    private void after(Duration delay, Runnable next) {
+        when(() -> job.hosts().after(delay), nothing -> next.run(), result::completeExceptionally);
+    }
+
+    private <T> void when(Supplier<CompletableFuture<T>> call, Consumer<T> onSuccess, Consumer<Throwable> onFailure) {
+        var unused = CompletableFuture.completedFuture(call)
+                .thenCompose(Supplier::get)
+                .whenComplete((value, wrapped) -> inTurn(() -> {
+                    if (wrapped == null) {
+                        onSuccess.accept(value);
+                    } else {
+                        onFailure.accept(Objects.requireNonNullElse(wrapped.getCause(), wrapped));
+                    }
+                }));
+    }
+
+    /** A queue instead of a lock, so that futures that are complete at once do not deepen the stack. */
+    private void inTurn(Runnable event) {
+        events.add(event);
+        if (pendingEvents.getAndIncrement() > 0) {
+            return;
+        }
+        do {
+            Runnable next = events.remove();
+            try {
+                if (!result.isDone()) {
+                    next.run();
+                }
+            } catch (RuntimeException | Error e) {
+                result.completeExceptionally(e);
+            }
+        } while (pendingEvents.decrementAndGet() > 0);
+    }
+}
