@@ -3,11 +3,12 @@ package io.raftkit.client;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.call.AddressBook;
 import io.raftkit.client.call.Calls;
-import io.raftkit.client.call.GroupAttachment;
-import io.raftkit.client.call.Router;
+import io.raftkit.client.call.HostCensus;
+import io.raftkit.client.call.PortHosts;
 import io.raftkit.client.call.Servers;
 import io.raftkit.client.call.SingleCall;
 import io.raftkit.client.protocol.Failure;
@@ -15,25 +16,21 @@ import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.HostReports;
 import io.raftkit.client.protocol.Requests;
-import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.RaftException;
-import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
+import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -48,17 +45,21 @@ import java.util.stream.Collectors;
  * with {@code OutcomeUnknownException} and may continue. Repeat it to wait for it again.
  */
 public final class RemoteHosts {
-    private static final long FOREVER = Long.MAX_VALUE / 2;
+    static {
+        HostsOfClient.findWith(remote -> ((RemoteHosts) remote).hosts);
+    }
 
     /** Half of the least {@code maxPendingBytes}. */
     private static final int PIECE_BYTES = 512 << 10;
 
     private final Calls calls;
     private final Servers servers;
+    private final PortHosts hosts;
 
     RemoteHosts(Calls calls) {
         this.calls = calls;
         this.servers = calls.servers();
+        this.hosts = new PortHosts(calls);
     }
 
     /** Whether the first server that answers is a host of groups, and not a lone node. */
@@ -85,12 +86,12 @@ public final class RemoteHosts {
      * not answer; they are sorted by id. Fails if none answers.
      */
     public CompletableFuture<List<HostReport>> reports() {
-        Census census = new Census();
-        Runnable stop = () -> census.answer.completeExceptionally(servers.stopped());
-        servers.onClose(stop);
-        var unused = census.answer.whenComplete((reports, failure) -> servers.forget(stop));
-        servers.schedule(Duration.ZERO, census::askNewHosts);
-        return census.answer;
+        Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
+        return RequestFuture.map(HostCensus.take(calls, request, HostReports::decode), census -> {
+            Map<NodeId, HostReport> reports = new TreeMap<>(census.answers());
+            census.failures().forEach((id, reason) -> reports.put(id, new HostReport(id, "", List.of(), reason)));
+            return List.copyOf(reports.values());
+        });
     }
 
     /** The version of RaftKit on a host that is listed or was in {@link #reports}; empty before 0.4.0. */
@@ -195,14 +196,8 @@ public final class RemoteHosts {
         return place(host, Requests.of(operation, group, 0, Bytes.utf8(lines)));
     }
 
-    @SuppressWarnings("NullAway") // null is the only value of Void
     private CompletableFuture<Void> place(NodeId host, Frame request) {
-        boolean isKnown = servers.list().all().stream()
-                .anyMatch(each -> each.server().id().equals(host));
-        CompletableFuture<?> found = isKnown ? CompletableFuture.completedFuture(host) : reports();
-        return calls.asChange(found.thenCompose(any -> new SingleCall<Void>(
-                        calls, request, servers.nanoTime() + FOREVER, servers.get(host), reply -> null)
-                .send()));
+        return hosts.change(host, request);
     }
 
     /** Sends a request that hosts know since 0.4.0. */
@@ -210,63 +205,5 @@ public final class RemoteHosts {
         return calls.asChange(place(host, request)
                 .exceptionallyCompose(failure -> failedFuture(
                         Failure.isOfEarlierRelease(failure) ? Failure.needsUpgrade("host " + host) : failure)));
-    }
-
-    /** Asks each address once. A host names its peers before it answers. On the event loop. */
-    private final class Census {
-        final CompletableFuture<List<HostReport>> answer = calls.newAnswer();
-        private final Set<GroupAttachment> asked = new HashSet<>();
-        private final Map<NodeId, HostReport> reports = new TreeMap<>();
-        private final long deadline = calls.deadline();
-        private boolean isRefusedByAll = true;
-        private int pending;
-
-        void askNewHosts() {
-            servers.list().addHosts();
-            for (GroupAttachment host : servers.list().all()) {
-                if (asked.add(host)) {
-                    pending++;
-                    ask(host);
-                }
-            }
-            if (pending > 0 || answer.isDone()) {
-                return;
-            }
-            boolean isAwaiting = !servers.client().addresses().withoutAddress().isEmpty();
-            if (isAwaiting && servers.nanoTime() - deadline < 0) {
-                servers.schedule(Router.CHECK_INTERVAL, this::askNewHosts);
-            } else {
-                finish();
-            }
-        }
-
-        private void ask(GroupAttachment host) {
-            Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
-            var unused = new SingleCall<>(calls, request, host, reply -> HostReports.decode(reply.body()))
-                    .send()
-                    .whenComplete((report, failure) -> servers.schedule(Duration.ZERO, () -> {
-                        NodeId id = host.server().id();
-                        if (failure == null) {
-                            reports.put(id, report);
-                        } else {
-                            isRefusedByAll &= failure instanceof InvalidRequestException;
-                            reports.putIfAbsent(
-                                    id, new HostReport(id, "", List.of(), String.valueOf(failure.getMessage())));
-                        }
-                        pending--;
-                        askNewHosts();
-                    }));
-        }
-
-        private void finish() {
-            if (reports.values().stream().anyMatch(report -> report.problem().isEmpty())) {
-                answer.complete(List.copyOf(reports.values()));
-            } else {
-                String reason =
-                        reports.values().stream().map(HostReport::problem).collect(Collectors.joining("; "));
-                answer.completeExceptionally(
-                        isRefusedByAll ? FailureCode.NOT_ALLOWED.failure(reason) : new UnreachableException(reason));
-            }
-        }
     }
 }

@@ -11,7 +11,21 @@ import java.util.List;
  * @param zone empty if it names none
  * @param room how many more replicas it takes; 0 if its disk is full
  */
-public record HostFacts(Endpoint endpoint, String zone, boolean isDrained, int room, List<ReplicaFacts> replicas) {
+public record HostFacts(
+        Endpoint endpoint, String zone, boolean isDrained, int room, List<ReplicaFacts> replicas, HostContext context) {
+    public HostFacts(Endpoint endpoint, String zone, boolean isDrained, int room, List<ReplicaFacts> replicas) {
+        this(endpoint, zone, isDrained, room, replicas, HostContext.NONE);
+    }
+
+    public HostFacts with(HostContext other) {
+        return new HostFacts(endpoint, zone, isDrained, room, replicas, other);
+    }
+
+    /** False before 0.4.0. The statuses of such a host have only the role, the leader and the ids of the members. */
+    public boolean knowsSteps() {
+        return !context.version().isEmpty();
+    }
+
     public NodeId id() {
         return endpoint.id();
     }

@@ -1,9 +1,13 @@
 package io.raftkit.deployment;
 
 import io.raftkit.model.ClusterId;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ServerRole;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,11 +16,30 @@ import org.jspecify.annotations.Nullable;
  * @param incarnation {@link Incarnation#UNKNOWN} if the host does not tell
  * @param status null if it does not run
  * @param problem the reason of its health; empty if nothing is wrong
+ * @param cluster {@link ClusterId#NONE} if it has not joined one yet, or the host cannot tell
  */
 public record ReplicaFacts(
-        GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
-    /** {@link ClusterId#NONE} if it does not run, or has not joined a cluster yet. */
-    public ClusterId cluster() {
-        return status == null ? ClusterId.NONE : status.configuration().clusterId();
+        GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
+    public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
+        this(
+                group,
+                incarnation,
+                status,
+                problem,
+                status == null ? ClusterId.NONE : status.configuration().clusterId());
+    }
+
+    /** The sorted members that it knows; none if it does not run. */
+    public List<NodeId> members() {
+        return status == null
+                ? List.of()
+                : status.configuration().endpoints().stream()
+                        .map(Endpoint::id)
+                        .sorted()
+                        .toList();
+    }
+
+    public boolean is(ServerRole role) {
+        return status != null && status.role() == role;
     }
 }

@@ -4,12 +4,14 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * All hosts of a deployment that could be found, and their groups.
@@ -18,6 +20,29 @@ import java.util.TreeMap;
  * @param silent the others that a host or a group names, each with the reason
  */
 public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, String> silent) {
+    /** Each host that the answers name, and that has not answered itself, is silent. */
+    public static Survey of(Collection<HostFacts> answers, Map<NodeId, String> failures) {
+        SortedMap<NodeId, HostFacts> hosts = new TreeMap<>();
+        SortedMap<NodeId, String> silent = new TreeMap<>(failures);
+        for (HostFacts host : answers) {
+            hosts.putIfAbsent(host.id(), host);
+            Stream.concat(
+                            host.context().others().stream(),
+                            host.replicas().stream().flatMap(replica -> replica.members().stream()))
+                    .forEach(id -> silent.putIfAbsent(id, "no host knows its address for clients"));
+        }
+        silent.keySet().removeAll(hosts.keySet());
+        return new Survey(hosts, silent);
+    }
+
+    /** The hosts that must be upgraded before a job can rely on their facts, or send them a step. */
+    public List<NodeId> withoutSteps() {
+        return hosts.values().stream()
+                .filter(host -> !host.knowsSteps())
+                .map(HostFacts::id)
+                .toList();
+    }
+
     /** Sorted by name. A replica that knows no cluster counts for the only one of its name. */
     public List<SurveyedGroup> groups() {
         SortedMap<GroupId, Map<ClusterId, SortedMap<NodeId, ReplicaFacts>>> byName = new TreeMap<>();

@@ -5,8 +5,11 @@ import static io.raftkit.server.AdministeredServers.ADMIN_TOKEN;
 import io.raftkit.RaftNode;
 import io.raftkit.client.RemoteAdministration;
 import io.raftkit.client.RemoteHosts;
+import io.raftkit.client.admin.DeploymentText;
 import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.Operation;
+import io.raftkit.deployment.Step;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -121,6 +124,12 @@ record OperationRows(AdministeredServers on) {
                 create("a", 1).then(() -> on.node(1, "a").health().isReady()),
                 create("a", 1),
                 create("a", 1, 2).refused(FailureCode.GROUP_EXISTS).then(() -> !on.stores(2, "a")),
+                atHost(
+                        Operation.LIST_GROUPS,
+                        "GET /groups?facts=all",
+                        hosts -> HostsOfClient.of(hosts).survey()),
+                step(N1, new Step.MarkDrained(false)).refused(FailureCode.INVALID),
+                step(N3, new Step.MarkDrained(false)).refused(FailureCode.INVALID),
                 create("twice", 1, 1).refused(FailureCode.INVALID),
                 create("foreign", 1).refused(FailureCode.INVALID),
                 create("b", 1)
@@ -259,6 +268,13 @@ record OperationRows(AdministeredServers on) {
                 Operation.MOVE_GROUP,
                 "POST /groups/" + group + "/move {'to': 'n" + target + "'}",
                 hosts -> hosts.move(N1, GroupId.of(group), on.host(target).endpoint()));
+    }
+
+    private Row step(NodeId host, Step step) {
+        return atHost(
+                Operation.RUN_STEP,
+                "POST /groups?host=" + host + " " + DeploymentText.encode(step).toUtf8(),
+                hosts -> HostsOfClient.of(hosts).run(host, step));
     }
 
     private Row drain(int target) {

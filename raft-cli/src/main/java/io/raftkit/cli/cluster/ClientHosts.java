@@ -9,7 +9,10 @@ import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteHosts;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.HostOperations;
+import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.WholeGroups;
+import io.raftkit.deployment.Hosts;
+import io.raftkit.deployment.Survey;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -45,6 +48,16 @@ final class ClientHosts implements HostsAccess {
     @Override
     public Optional<ClusterAccess> loneNodes() throws IOException {
         return get(client.hosts().areHosts()) ? Optional.empty() : Optional.of(new ClientAccess(client, listed, null));
+    }
+
+    @Override
+    public Hosts forJobs() {
+        return HostsOfClient.of(client.hosts());
+    }
+
+    @Override
+    public Survey survey() throws IOException {
+        return get(forJobs().survey());
     }
 
     @Override

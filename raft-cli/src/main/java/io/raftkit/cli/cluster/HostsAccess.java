@@ -1,6 +1,8 @@
 package io.raftkit.cli.cluster;
 
 import io.raftkit.client.HostReport;
+import io.raftkit.deployment.Hosts;
+import io.raftkit.deployment.Survey;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
@@ -19,6 +21,12 @@ import java.util.function.LongConsumer;
 public interface HostsAccess extends AutoCloseable {
     /** The cluster that the servers form if they are no hosts. It is closed with this object. */
     Optional<ClusterAccess> loneNodes() throws IOException;
+
+    /** The hosts as a job reaches them, until this object is closed. */
+    Hosts forJobs();
+
+    /** Asks each host that is known, directly or through others. */
+    Survey survey() throws IOException;
 
     /** The report of each host that is known, directly or through others. */
     List<HostReport> reports() throws IOException;

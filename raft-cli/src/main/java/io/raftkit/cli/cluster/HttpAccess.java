@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.backup.BackupReceiver;
 import io.raftkit.client.backup.BackupSender;
+import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -79,6 +80,14 @@ final class HttpAccess implements ClusterAccess {
     /** Whether a request has failed because the server has no such route or group. */
     static boolean isNotFound(IOException failure) {
         return failure instanceof Refusal refusal && refusal.status == HttpURLConnection.HTTP_NOT_FOUND;
+    }
+
+    /** A failure as a client port would report it. */
+    static RaftException asOfClientPort(IOException failure) {
+        if (failure instanceof Refusal refusal && refusal.code != null) {
+            return refusal.code.failure(refusal.reason);
+        }
+        return FailureCode.UNAVAILABLE.failure(ErrorText.of(failure));
     }
 
     /** A server has answered with an error. */

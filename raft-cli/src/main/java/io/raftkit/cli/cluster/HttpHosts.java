@@ -2,6 +2,8 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkit.client.HostReport;
+import io.raftkit.deployment.Hosts;
+import io.raftkit.deployment.Survey;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
@@ -38,6 +40,7 @@ final class HttpHosts implements HostsAccess {
     private static final byte[] NO_BODY = new byte[0];
 
     private final HttpAccess first;
+    private final HttpJobs jobs;
 
     /** The hosts that have answered in the last {@link #visit}. */
     private final Map<NodeId, HttpAccess> servers = new LinkedHashMap<>();
@@ -53,6 +56,17 @@ final class HttpHosts implements HostsAccess {
 
     HttpHosts(HttpAccess first) {
         this.first = first;
+        this.jobs = new HttpJobs(first);
+    }
+
+    @Override
+    public Hosts forJobs() {
+        return jobs;
+    }
+
+    @Override
+    public Survey survey() throws IOException {
+        return jobs.search().survey();
     }
 
     private static boolean isOfHost(JsonNode status) {
@@ -372,6 +386,7 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public void close() {
+        jobs.close();
         first.close();
     }
 }

@@ -5,23 +5,31 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.raftkit.HostListener;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.deployment.HostContext;
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.LocalHost;
+import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftKitVersion;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +64,7 @@ public final class HostOperations {
     /** For each client port, the other hosts as it reaches them with a token. */
     private final List<Function<String, OtherHosts>> clientPorts = new CopyOnWriteArrayList<>();
 
+    private final List<Endpoint> listed;
     private final boolean isOfServer;
     private final Runnable onChange;
     private volatile @Nullable CompletableFuture<Void> drain;
@@ -63,8 +72,10 @@ public final class HostOperations {
     /** Guarded by this object. */
     private List<NodeId> drainTargets = List.of();
 
-    private HostOperations(RaftHost host, @Nullable Path uploads, boolean isOfServer, Runnable onChange) {
+    private HostOperations(
+            RaftHost host, List<Endpoint> listed, @Nullable Path uploads, boolean isOfServer, Runnable onChange) {
         this.host = host;
+        this.listed = listed;
         this.workers = new Workers(host.id());
         this.restores = new Restores(host, workers, uploads);
         this.isOfServer = isOfServer;
@@ -75,14 +86,16 @@ public final class HostOperations {
     /**
      * The operations of a server's host, before it opens any port, and until it calls {@link #stop}.
      *
+     * @param listed the other hosts in its settings
      * @param uploads the directory for backups that arrive; null for a server in memory
      * @param onChange called when a replica was removed or has moved
      */
-    public static HostOperations ofServer(RaftHost host, @Nullable Path uploads, Runnable onChange) {
+    public static HostOperations ofServer(
+            RaftHost host, List<Endpoint> listed, @Nullable Path uploads, Runnable onChange) {
         if (uploads != null) {
             Restores.clear(uploads);
         }
-        HostOperations operations = new HostOperations(host, uploads, true, onChange);
+        HostOperations operations = new HostOperations(host, listed, uploads, true, onChange);
         synchronized (OPEN) {
             OPEN.put(host, operations);
         }
@@ -94,7 +107,8 @@ public final class HostOperations {
         synchronized (OPEN) {
             HostOperations operations = OPEN.computeIfAbsent(
                     host,
-                    key -> new HostOperations(host, Path.of(System.getProperty("java.io.tmpdir")), false, () -> {}));
+                    key -> new HostOperations(
+                            host, List.of(), Path.of(System.getProperty("java.io.tmpdir")), false, () -> {}));
             operations.clientPorts.add(port);
             return operations;
         }
@@ -126,6 +140,23 @@ public final class HostOperations {
     /** The other hosts at their client ports; none if this host has no such port itself. */
     public OtherHosts atClientPorts(String token) {
         return clientPorts.stream().findFirst().map(port -> port.apply(token)).orElse(OtherHosts.NONE);
+    }
+
+    /** The facts of the host, with all other hosts that it or its ports know. */
+    public HostFacts facts() {
+        Set<NodeId> others = new TreeSet<>(host.peers());
+        others.addAll(atClientPorts("").known());
+        Stream.concat(listed.stream(), host.clientPorts().stream()).forEach(each -> others.add(each.id()));
+        others.remove(host.id());
+        return LocalHost.of(host)
+                .facts()
+                .with(new HostContext(
+                        RaftKitVersion.current(), host.risks(), List.copyOf(host.missing()), List.copyOf(others)));
+    }
+
+    /** Runs a step of a job. */
+    public CompletableFuture<Void> run(Step step) {
+        return LocalHost.of(host).run(step).whenComplete((done, failure) -> onChange.run());
     }
 
     public Restores restores() {

@@ -29,7 +29,9 @@ public enum Operation {
     DRAIN,
     /** One piece of the backup for {@link #RESTORE_GROUP}. */
     UPLOAD_BACKUP,
-    RESTORE_GROUP;
+    RESTORE_GROUP,
+    /** One step of a job. */
+    RUN_STEP;
 
     /** Whether it changes something or reveals the state, and so needs an administrator. The others only monitor. */
     public boolean isAdministrative() {

@@ -2,11 +2,13 @@ package io.raftkit.client.admin;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.raftkit.deployment.Hosts;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Asks other hosts about a group, with the token of the administrator whose request is being served. */
 public interface OtherHosts {
@@ -28,4 +30,10 @@ public interface OtherHosts {
 
     /** The members that a host's replica knows. Fails with {@link FailureCode#NO_GROUP} if the host has none. */
     CompletableFuture<List<NodeId>> members(NodeId host, GroupId group);
+
+    /** Sends a request to the client ports of all hosts, including this one. */
+    default <T> CompletableFuture<T> relay(Function<Hosts, CompletableFuture<T>> request) {
+        return failedFuture(FailureCode.NO_ADDRESS.failure(
+                "this server has no client port, so it cannot ask other hosts at theirs"));
+    }
 }

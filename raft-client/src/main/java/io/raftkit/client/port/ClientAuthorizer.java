@@ -99,6 +99,7 @@ public final class ClientAuthorizer implements RiskSource {
         String argument = switch (operation) {
             case TRANSFER_LEADERSHIP -> request.text();
             case BACKUP -> "";
+            case RUN_STEP -> request.body().toUtf8();
             case CREATE_GROUP, JOIN_GROUP, MOVE_GROUP, DRAIN ->
                 Requests.argument(request) + " " + request.body().toUtf8().replace('\n', ' ');
             default -> Requests.argument(request);

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.client.admin.DeploymentText;
 import io.raftkit.client.admin.HostOperations;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
@@ -165,8 +166,13 @@ public final class HostTarget implements PortTarget {
         Operation operation = Requests.operation(request).orElseThrow();
         return switch (operation) {
             case LIST_GROUPS ->
-                completedFuture(HostReports.encode(
-                        HostReports.of(host, request.text()), request.text().isEmpty() ? host.risks() : List.of()));
+                completedFuture(
+                        request.value() == Requests.FACTS
+                                ? DeploymentText.encode(operations.facts())
+                                : HostReports.encode(
+                                        HostReports.of(host, request.text()),
+                                        request.text().isEmpty() ? host.risks() : List.of()));
+            case RUN_STEP -> operations.run(DeploymentText.step(request.body())).thenApply(done -> Bytes.EMPTY);
             case DRAIN -> operations.drain(endpoints(request)).thenApply(done -> Bytes.EMPTY);
             default -> change(operation, request, token).thenApply(done -> Bytes.EMPTY);
         };

@@ -6,17 +6,20 @@ import io.raftkit.client.admin.OtherHosts;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.ClientSettings;
 import io.raftkit.client.call.Connections;
+import io.raftkit.client.call.PortHosts;
 import io.raftkit.client.call.SingleCall;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.HostReports;
 import io.raftkit.client.protocol.Limits;
+import io.raftkit.deployment.Hosts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.TlsOptions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +47,10 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
     // Guarded by this object.
     private final Map<Key, Connections> fresh = new HashMap<>();
     private final Set<Connections> open = new HashSet<>();
+
+    /** Once for each relayed request that has no answer yet. */
+    private final List<Connections> busy = new ArrayList<>();
+
     private boolean isClosed;
 
     private record Key(String token, Map<NodeId, Endpoint> ports) {}
@@ -69,6 +76,14 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
             @Override
             public CompletableFuture<List<NodeId>> members(NodeId host, GroupId group) {
                 return others.containsKey(host) ? ask(new Key(token, others), host, group) : NONE.members(host, group);
+            }
+
+            @Override
+            public <T> CompletableFuture<T> relay(Function<Hosts, CompletableFuture<T>> request) {
+                Connections used = acquire(new Key(token, ports.get()));
+                return CompletableFuture.completedFuture(new PortHosts(used.calls(Frame.HOST)))
+                        .thenCompose(request)
+                        .whenComplete((answer, failure) -> release(used));
             }
         };
     }
@@ -104,10 +119,35 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
 
     private synchronized void retire(Key key, Connections old) {
         fresh.remove(key);
+        closeWhenIdle(old);
+    }
+
+    private void closeWhenIdle(Connections old) {
         old.schedule(LIMIT, () -> {
-            old.close();
-            forget(old);
+            if (isBusy(old)) {
+                closeWhenIdle(old);
+            } else {
+                old.close();
+                forget(old);
+            }
         });
+    }
+
+    private synchronized Connections acquire(Key key) {
+        if (key.ports().isEmpty()) {
+            throw FailureCode.NO_ADDRESS.failure(self + " knows the client port of no host");
+        }
+        Connections used = connections(key);
+        busy.add(used);
+        return used;
+    }
+
+    private synchronized void release(Connections used) {
+        busy.remove(used);
+    }
+
+    private synchronized boolean isBusy(Connections used) {
+        return busy.contains(used);
     }
 
     private synchronized void forget(Connections closed) {

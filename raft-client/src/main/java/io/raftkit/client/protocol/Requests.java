@@ -22,6 +22,9 @@ public final class Requests {
     /** Releases the backup. */
     public static final String END_BACKUP = "end backup";
 
+    /** The value of a {@link Kind#GROUPS} that asks for the facts of a host, in place of its report. */
+    public static final long FACTS = 1;
+
     private record Form(Operation operation, Kind kind, String word) {}
 
     private static final List<Form> FORMS = List.of(
@@ -38,6 +41,7 @@ public final class Requests {
             new Form(Operation.REMOVE_GROUP, Kind.PLACE, "REMOVE"),
             new Form(Operation.MOVE_GROUP, Kind.PLACE, "MOVE"),
             new Form(Operation.DRAIN, Kind.PLACE, "DRAIN"),
+            new Form(Operation.RUN_STEP, Kind.PLACE, "STEP"),
             new Form(Operation.UPLOAD_BACKUP, Kind.PLACE, "UPLOAD"),
             new Form(Operation.RESTORE_GROUP, Kind.PLACE, "RESTORE"));
 

@@ -123,12 +123,12 @@ record GroupChanges(HostView view, OtherServers others, HostOperations operation
     }
 
     /** The answer of a long change, or after some seconds a 202 that says how to follow it. */
-    private static CompletableFuture<HttpResponse> orAccepted(CompletableFuture<HttpResponse> answer, String advice) {
+    static CompletableFuture<HttpResponse> orAccepted(CompletableFuture<HttpResponse> answer, String advice) {
         return answer.completeOnTimeout(
                 CodedResponses.of(FailureCode.UNDER_WAY, advice), ANSWER_SECONDS, TimeUnit.SECONDS);
     }
 
-    private static CompletableFuture<HttpResponse> noContent(CompletableFuture<?> change) {
+    static CompletableFuture<HttpResponse> noContent(CompletableFuture<?> change) {
         return change.thenApply(done -> HttpResponse.noContent());
     }
 

@@ -44,7 +44,7 @@ public final class HostRoutes implements RequestHandler, HostListener {
 
     private final HostDocuments documents;
     private final GroupChanges changes;
-
+    private final JobRoutes jobs;
     private final GroupRoutes groups;
     private final ServerMetrics metrics;
     private final RequestHandler application;
@@ -53,7 +53,7 @@ public final class HostRoutes implements RequestHandler, HostListener {
 
         this.documents = new HostDocuments(parts.view(), parts.health(), parts.operations(), parts.others());
         this.changes = new GroupChanges(parts.view(), parts.others(), parts.operations());
-
+        this.jobs = new JobRoutes(parts.view().host().id(), parts.operations());
         this.groups = groups;
         this.metrics = metrics;
         this.application = application;
@@ -83,7 +83,17 @@ public final class HostRoutes implements RequestHandler, HostListener {
             case GroupPath.DRAIN -> only("POST", request, () -> changes.drain(request));
             case "/ui" -> request.method().equals("GET") ? completedFuture(Pages.HOSTS) : notAllowed(request, "GET");
             case GroupPath.GROUPS ->
-                request.method().equals("GET") ? completedFuture(documents.list(request)) : notAllowed(request, "GET");
+                switch (request.method()) {
+                    case "GET" ->
+                        JobRoutes.asksForFacts(request)
+                                ? CodedResponses.answered(() -> jobs.facts(request))
+                                : completedFuture(documents.list(request));
+                    case "POST" ->
+                        request.rawQuery() == null
+                                ? notAllowed(request, "GET")
+                                : CodedResponses.answered(() -> jobs.run(request));
+                    default -> notAllowed(request, "GET");
+                };
             default ->
                 request.body().length() > application.maxValueBytes()
                         ? completedFuture(application.tooLarge())

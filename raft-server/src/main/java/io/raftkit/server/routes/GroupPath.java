@@ -38,6 +38,7 @@ public record GroupPath(String name, String rest) {
     /** Whether requests that change something at this path of a host need the administrators' token. */
     static boolean isAdministration(String path) {
         return path.equals(DRAIN)
+                || path.equals(GROUPS)
                 || of(path).filter(each -> OF_HOST.contains(each.rest) || ServerRoutes.isAdministration(each.rest))
                         .isPresent();
     }

@@ -69,6 +69,7 @@ public final class Boundaries {
             Map.entry(
                     "raft-client",
                     Set.of(
+                            "deployment.*",
                             "machines.Events",
                             "runtime.request.IndexedAnswer",
                             "session.Openings",
@@ -79,6 +80,7 @@ public final class Boundaries {
                     "raft-server",
                     Set.of(
                             "damage.*",
+                            "deployment.*",
                             "runtime.identity.*",
                             "runtime.request.Caller",
                             "runtime.session.ImportedState",
@@ -94,6 +96,7 @@ public final class Boundaries {
                             "client.admin.*",
                             "client.backup.*",
                             "damage.*",
+                            "deployment.*",
                             "runtime.StoreCheck",
                             "runtime.state.Outvoted",
                             "server.setup.*",

@@ -1,0 +1,74 @@
+package io.raftkit.cli.cluster;
+
+import io.raftkit.deployment.Hosts;
+import io.raftkit.deployment.Step;
+import io.raftkit.deployment.Survey;
+import io.raftkit.model.NodeId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The hosts as a job reaches them over HTTP. Each pending request has a thread. */
+final class HttpJobs implements Hosts, AutoCloseable {
+    private final HttpAccess first;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private volatile @Nullable HttpSurvey last;
+
+    HttpJobs(HttpAccess first) {
+        this.first = first;
+    }
+
+    /** Searches the hosts again. */
+    HttpSurvey search() throws IOException {
+        HttpSurvey found = new HttpSurvey(first);
+        last = found;
+        return found;
+    }
+
+    /** The result of the last search, or of a first one. */
+    HttpSurvey found() throws IOException {
+        HttpSurvey found = last;
+        return found == null ? search() : found;
+    }
+
+    @Override
+    public CompletableFuture<Survey> survey() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return search().survey();
+                    } catch (IOException e) {
+                        throw HttpAccess.asOfClientPort(e);
+                    }
+                },
+                threads);
+    }
+
+    @Override
+    public CompletableFuture<Void> run(NodeId host, Step step) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        found().run(host, step);
+                    } catch (IOException e) {
+                        throw HttpAccess.asOfClientPort(e);
+                    }
+                },
+                threads);
+    }
+
+    @Override
+    public CompletableFuture<Void> after(Duration delay) {
+        return CompletableFuture.runAsync(
+                () -> {}, CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS));
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+    }
+}

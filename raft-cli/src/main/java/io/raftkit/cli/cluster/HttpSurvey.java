@@ -1,0 +1,204 @@
+package io.raftkit.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkit.client.HostReport;
+import io.raftkit.client.admin.DeploymentText;
+import io.raftkit.client.admin.EarlierHosts;
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.Step;
+import io.raftkit.deployment.Survey;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ServerRole;
+import io.raftkit.server.setup.ErrorText;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** The hosts whose HTTP ports were found in one search, and through them the others. Never changed afterwards. */
+final class HttpSurvey {
+    private static final String NO_HTTP = "its HTTP address is not known";
+
+    private final Map<NodeId, HttpAccess> servers = new LinkedHashMap<>();
+
+    /** The other hosts that they name, each with the reason. */
+    private final Map<NodeId, String> problems = new TreeMap<>();
+
+    /** The addresses for other hosts, as far as a host has named them. */
+    private final Map<NodeId, String> addresses = new HashMap<>();
+
+    private final Map<NodeId, JsonNode> statuses = new HashMap<>();
+
+    /** Asks each host for the others that it knows. */
+    HttpSurvey(HttpAccess first) throws IOException {
+        JsonNode own = first.get("/status");
+        if (!isOfHost(own)) {
+            throw new IOException(first + " is a lone node, not a host of groups");
+        }
+        servers.put(id(own.path("id")), first);
+        statuses.put(id(own.path("id")), own);
+        Set<String> tried = new HashSet<>();
+        Deque<JsonNode> named = new ArrayDeque<>();
+        own.path("hosts").forEach(named::add);
+        for (JsonNode host = named.poll(); host != null; host = named.poll()) {
+            NodeId id = id(host.path("id"));
+            String http = host.path("http").asText("");
+            addresses.putIfAbsent(id, host.path("addr").asText());
+            if (servers.containsKey(id)) {
+                continue;
+            }
+            if (http.isEmpty()) {
+                problems.putIfAbsent(id, host.path("connected").asBoolean(true) ? NO_HTTP : "it is not connected");
+            } else if (tried.add(id + "=" + http)) {
+                ask(id, first.at(id, http))
+                        .ifPresent(status -> status.path("hosts").forEach(named::add));
+            }
+        }
+    }
+
+    private Optional<JsonNode> ask(NodeId id, HttpAccess server) {
+        try {
+            JsonNode status = server.get("/status");
+            if (isOfHost(status) && status.path("id").asText().equals(id.value())) {
+                servers.put(id, server);
+                statuses.put(id, status);
+                problems.remove(id);
+                return Optional.of(status);
+            }
+            problems.put(id, "the server at " + server + " is not the host " + id);
+        } catch (IOException e) {
+            problems.put(id, e.getCause() instanceof ConnectException ? "no server at " + server : ErrorText.of(e));
+        }
+        return Optional.empty();
+    }
+
+    private static NodeId id(JsonNode value) throws IOException {
+        return MemberCommand.parsed(NodeId::of, value.asText());
+    }
+
+    static boolean isOfHost(JsonNode status) {
+        return status.has("groups");
+    }
+
+    /** The hosts that have answered over HTTP, in the order in which they were found. */
+    Map<NodeId, HttpAccess> servers() {
+        return servers;
+    }
+
+    Map<NodeId, String> problems() {
+        return problems;
+    }
+
+    Map<NodeId, String> addresses() {
+        return addresses;
+    }
+
+    private boolean knowsSteps(NodeId host) {
+        return Objects.requireNonNull(statuses.get(host)).has("version");
+    }
+
+    /** The server that asks the remaining hosts at their client ports. */
+    private Optional<HttpAccess> relay() {
+        return servers.keySet().stream().filter(this::knowsSteps).findFirst().map(servers::get);
+    }
+
+    Survey survey() throws IOException {
+        List<HostFacts> answers = new ArrayList<>();
+        Map<NodeId, String> failures = new TreeMap<>(problems);
+        servers.forEach((id, server) -> {
+            try {
+                answers.add(facts(id, server));
+            } catch (IOException | IllegalArgumentException e) {
+                failures.put(id, ErrorText.of(e));
+            }
+        });
+        if (answers.isEmpty()) {
+            throw new IOException(String.join("; ", failures.values()));
+        }
+        Survey direct = Survey.of(answers, failures);
+        HttpAccess relay = relay().orElse(null);
+        if (direct.silent().isEmpty() || relay == null) {
+            return direct;
+        }
+        try {
+            Survey relayed = DeploymentText.survey(Bytes.utf8(relay.send("GET", "/groups?facts=all", "")));
+            answers.addAll(relayed.hosts().values());
+            relayed.silent().forEach((id, reason) -> failures.merge(id, reason, HttpSurvey::both));
+        } catch (IOException | IllegalArgumentException e) {
+            failures.replaceAll((id, reason) -> both(reason, ErrorText.of(e)));
+        }
+        return Survey.of(answers, failures);
+    }
+
+    private static String both(String overHttp, String atClientPort) {
+        return overHttp.equals(NO_HTTP) ? NO_HTTP + ", and " + atClientPort : overHttp;
+    }
+
+    private HostFacts facts(NodeId id, HttpAccess server) throws IOException {
+        return knowsSteps(id)
+                ? DeploymentText.facts(Bytes.utf8(server.send("GET", "/groups?facts=own", "")))
+                : EarlierHosts.facts(
+                        new HostReport(id, addresses.getOrDefault(id, EarlierHosts.NO_ADDRESS), replicas(server), ""));
+    }
+
+    private static List<HostReport.Replica> replicas(HttpAccess server) throws IOException {
+        List<HostReport.Replica> replicas = new ArrayList<>();
+        String after = "";
+        do {
+            JsonNode page = server.get("/groups?limit=1000" + (after.isEmpty() ? "" : "&after=" + after));
+            for (JsonNode row : page.path("groups")) {
+                replicas.add(replica(row));
+            }
+            after = page.path("next").asText("");
+        } while (!after.isEmpty());
+        return replicas;
+    }
+
+    private static HostReport.Replica replica(JsonNode row) throws IOException {
+        List<NodeId> members = new ArrayList<>();
+        for (JsonNode member : row.path("members")) {
+            members.add(id(member));
+        }
+        String role = row.path("role").asText().toUpperCase(Locale.ROOT).replace('-', '_');
+        return new HostReport.Replica(
+                MemberCommand.parsed(GroupId::of, row.path("name").asText()),
+                Stream.of(ServerRole.values())
+                        .filter(each -> each.name().equals(role))
+                        .findAny()
+                        .orElse(null),
+                row.hasNonNull("leader") ? id(row.path("leader")) : null,
+                members,
+                row.path("reason").asText(""));
+    }
+
+    /** Returns when the step is complete. */
+    void run(NodeId host, Step step) throws IOException {
+        HttpAccess server = servers.get(host);
+        if (server == null) {
+            server = relay().orElseThrow(() ->
+                    EarlierHosts.needsUpgrade(servers.keySet().iterator().next()));
+        } else if (!knowsSteps(host)) {
+            throw EarlierHosts.needsUpgrade(host);
+        }
+        String path = "/groups?host=" + host + "&attempt=" + UUID.randomUUID();
+        byte[] body = DeploymentText.encode(step).toByteArray();
+        while (!server.complete("POST", path, body)) {
+            // The server has waited for some seconds.
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.raftkit.cli.cluster;
+
+import io.raftkit.deployment.Survey;
+import io.raftkit.model.NodeId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The option that lets a command go on without some hosts. */
+public final class LostHosts {
+    @Option(
+            names = "--lost",
+            split = ",",
+            paramLabel = "HOST",
+            defaultValue = "${env:RAFTKIT_LOST}",
+            description =
+                    "Hosts that need not answer. Groups that are only on them are left out. Default: $RAFTKIT_LOST.")
+    private @Nullable List<String> hosts;
+
+    public Set<NodeId> ids() throws IOException {
+        Set<NodeId> ids = new TreeSet<>();
+        for (String host : hosts == null ? List.<String>of() : hosts) {
+            if (!host.isBlank()) {
+                ids.add(MemberCommand.parsed(NodeId::of, host.strip()));
+            }
+        }
+        return ids;
+    }
+
+    /** Why groups may be missing in a survey, and how to go on; empty if it is complete. */
+    public Optional<String> doubt(Survey survey) throws IOException {
+        List<String> gaps = survey.gaps(ids());
+        String silent = survey.silent().keySet().stream().map(NodeId::value).collect(Collectors.joining(","));
+        return gaps.isEmpty()
+                ? Optional.empty()
+                : Optional.of("groups may be missing, because " + String.join("; ", gaps)
+                        + ". Start each host, or name its client port with --client. To leave out the groups that are only there, add --lost "
+                        + silent + ", or set RAFTKIT_LOST for hosts that are gone for good");
+    }
+
+    /** Fails unless the survey is complete. {@code outcome} says what the command has done. */
+    public void requireComplete(Survey survey, String outcome) throws IOException {
+        Optional<String> doubt = doubt(survey);
+        if (doubt.isPresent()) {
+            throw new IOException(outcome + ", but " + doubt.get());
+        }
+    }
+}

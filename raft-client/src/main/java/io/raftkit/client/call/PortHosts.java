@@ -1,0 +1,78 @@
+package io.raftkit.client.call;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.raftkit.client.admin.DeploymentText;
+import io.raftkit.client.admin.EarlierHosts;
+import io.raftkit.client.admin.Operation;
+import io.raftkit.client.protocol.Failure;
+import io.raftkit.client.protocol.Frame;
+import io.raftkit.client.protocol.HostReports;
+import io.raftkit.client.protocol.Requests;
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.Hosts;
+import io.raftkit.deployment.Step;
+import io.raftkit.deployment.Survey;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.spi.RequestFuture;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The hosts of a deployment at their client ports. Futures complete on the threads of the client. */
+public final class PortHosts implements Hosts {
+    private static final long FOREVER = Long.MAX_VALUE / 2;
+
+    private final Calls calls;
+    private final Servers servers;
+
+    public PortHosts(Calls calls) {
+        this.calls = calls;
+        this.servers = calls.servers();
+    }
+
+    @Override
+    public CompletableFuture<Survey> survey() {
+        Frame request = new Frame(Frame.Kind.GROUPS, 0, Requests.FACTS, "", Bytes.EMPTY);
+        return RequestFuture.map(
+                HostCensus.take(calls, request, PortHosts::facts),
+                census -> Survey.of(census.answers().values(), census.failures()));
+    }
+
+    /** A host before 0.4.0 sends its report, which begins with a zero. */
+    private static HostFacts facts(Bytes answer) {
+        return answer.isEmpty() || answer.at(0) == 0
+                ? EarlierHosts.facts(HostReports.decode(answer))
+                : DeploymentText.facts(answer);
+    }
+
+    @Override
+    public CompletableFuture<Void> run(NodeId host, Step step) {
+        return calls.asChange(change(host, Requests.of(Operation.RUN_STEP, "", 0, DeploymentText.encode(step)))
+                .exceptionallyCompose(failure ->
+                        failedFuture(Failure.isOfEarlierRelease(failure) ? EarlierHosts.needsUpgrade(host) : failure)));
+    }
+
+    /** Sends a request, and waits as long as its connection lasts. */
+    @SuppressWarnings("NullAway") // null is the only value of Void
+    public CompletableFuture<Void> change(NodeId host, Frame request) {
+        boolean isKnown = servers.list().all().stream()
+                .anyMatch(each -> each.server().id().equals(host));
+        CompletableFuture<?> found = isKnown ? CompletableFuture.completedFuture(host) : survey();
+        return calls.asChange(found.thenCompose(any -> new SingleCall<Void>(
+                        calls, request, servers.nanoTime() + FOREVER, servers.get(host), reply -> null)
+                .send()));
+    }
+
+    @Override
+    public CompletableFuture<Void> after(Duration delay) {
+        CompletableFuture<Void> end = calls.newAnswer();
+        Runnable stop = () -> end.completeExceptionally(servers.stopped());
+        servers.onClose(stop);
+        servers.schedule(delay, () -> {
+            servers.forget(stop);
+            end.complete(null);
+        });
+        return end;
+    }
+}

@@ -1,0 +1,19 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftKitVersion;
+import io.raftkit.model.Risk;
+import java.util.List;
+
+/**
+ * The part of {@link HostFacts} that a port adds.
+ *
+ * @param version of RaftKit; empty before 0.4.0
+ * @param missing the groups whose leaders count the host as a member, although it has no replica
+ * @param others all hosts that it has heard of
+ */
+public record HostContext(String version, List<Risk> risks, List<GroupId> missing, List<NodeId> others) {
+    public static final HostContext NONE = new HostContext(RaftKitVersion.current(), List.of(), List.of(), List.of());
+    public static final HostContext OF_EARLIER_RELEASE = new HostContext("", List.of(), List.of(), List.of());
+}

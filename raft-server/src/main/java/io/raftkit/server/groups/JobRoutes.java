@@ -1,0 +1,80 @@
+package io.raftkit.server.groups;
+
+import io.raftkit.client.admin.DeploymentText;
+import io.raftkit.client.admin.HostOperations;
+import io.raftkit.client.admin.OtherHosts;
+import io.raftkit.deployment.Step;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.server.http.HttpRequest;
+import io.raftkit.server.http.HttpResponse;
+import io.raftkit.server.routes.CodedResponses;
+import io.raftkit.server.routes.HttpAuthorizer;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Surveys and steps. Other hosts may serve HTTP only to their own machines, so this one asks them at their client ports,
+ * with the token of the request.
+ */
+final class JobRoutes {
+    private static final String FACTS = "facts";
+
+    /** The outcome of a step that ends between two requests waits this long for the next. */
+    private static final Executor FORGETTING = CompletableFuture.delayedExecutor(1, TimeUnit.MINUTES);
+
+    private record Attempt(String name, NodeId host, Step step) {}
+
+    private final NodeId self;
+    private final HostOperations operations;
+    private final Map<Attempt, CompletableFuture<HttpResponse>> unanswered = new ConcurrentHashMap<>();
+
+    JobRoutes(NodeId self, HostOperations operations) {
+        this.self = self;
+        this.operations = operations;
+    }
+
+    static boolean asksForFacts(HttpRequest request) {
+        return String.valueOf(request.rawQuery()).startsWith(FACTS + "=");
+    }
+
+    /** {@code GET /groups?facts=own} and {@code GET /groups?facts=all}. */
+    CompletableFuture<HttpResponse> facts(HttpRequest request) {
+        CompletableFuture<Bytes> text = switch (Input.query(request, FACTS).text(FACTS)) {
+            case "own" -> CompletableFuture.completedFuture(DeploymentText.encode(operations.facts()));
+            case "all" -> others(request).relay(hosts -> hosts.survey()).thenApply(DeploymentText::encode);
+            default -> throw new IllegalArgumentException("facts must be own or all");
+        };
+        return text.thenApply(body -> HttpResponse.text(body.toUtf8()));
+    }
+
+    /** {@code POST /groups?host=ID&attempt=NAME}. After a 202, the same request waits for the same run. */
+    CompletableFuture<HttpResponse> run(HttpRequest request) {
+        Input query = Input.query(request, "host", "attempt");
+        NodeId host = query.has("host") ? NodeId.of(query.text("host")) : self;
+        Step step = DeploymentText.step(request.body());
+        Attempt attempt = new Attempt(query.text("attempt"), host, step);
+        CompletableFuture<HttpResponse> run = unanswered.computeIfAbsent(attempt, any -> start(host, step, request));
+        return GroupChanges.orAccepted(run.copy(), "the step continues: repeat the request")
+                .thenApply(answer -> {
+                    if (answer.status() == HttpResponse.ACCEPTED) {
+                        var unused = run.thenRunAsync(() -> unanswered.remove(attempt, run), FORGETTING);
+                    } else {
+                        unanswered.remove(attempt, run);
+                    }
+                    return answer;
+                });
+    }
+
+    private CompletableFuture<HttpResponse> start(NodeId host, Step step, HttpRequest request) {
+        return CodedResponses.answered(() -> GroupChanges.noContent(
+                host.equals(self) ? operations.run(step) : others(request).relay(hosts -> hosts.run(host, step))));
+    }
+
+    private OtherHosts others(HttpRequest request) {
+        return operations.atClientPorts(HttpAuthorizer.token(request));
+    }
+}
