@@ -35,6 +35,16 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
                 .orElseGet(() -> new Configuration(cluster, List.of()));
     }
 
+    /** Whether this group was recovered or restored from the other. False both ways if the ids do not prove it. */
+    public boolean supersedes(SurveyedGroup other) {
+        return name.equals(other.name) && Lineage.supersedes(cluster, other.cluster);
+    }
+
+    /** Whether one of these groups has taken the place of this one, which may still have a leader. */
+    public boolean isSupersededAmong(List<SurveyedGroup> groups) {
+        return groups.stream().anyMatch(other -> other.supersedes(this));
+    }
+
     private Stream<NodeStatus> statuses() {
         return replicas.values().stream().map(ReplicaFacts::status).filter(Objects::nonNull);
     }

@@ -1,6 +1,7 @@
 package io.raftkit.recovery;
 
 import io.raftkit.consensus.RestoredMembers;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
@@ -105,16 +106,16 @@ public final class Restore {
     }
 
     private SnapshotMetadata metadata(Snapshot backup, Incarnation incarnation) {
-        Configuration first = members.size() == 1
-                ? alone(backup.metadata().configuration(), incarnation)
-                : RestoredMembers.of(backup, members);
+        Configuration first = members.size() == 1 ? alone(backup, incarnation) : RestoredMembers.of(backup, members);
         return new SnapshotMetadata(
                 backup.lastIncluded(), backup.index(), first, backup.metadata().timestamp());
     }
 
     /** The id of the cluster is new because the incarnation is. */
-    private Configuration alone(Configuration former, Incarnation incarnation) {
+    private Configuration alone(Snapshot backup, Incarnation incarnation) {
+        Configuration former = backup.metadata().configuration();
         List<Member> only = List.of(new Member(self.id(), self.address(), incarnation));
-        return new Configuration(ClusterId.of(only), only, List.of(), former.leaseMillis(), former.levels());
+        ClusterId cluster = Lineage.restored(backup, ClusterId.of(only).value().getLeastSignificantBits());
+        return new Configuration(cluster, only, List.of(), former.leaseMillis(), former.levels());
     }
 }

@@ -20,6 +20,7 @@ import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -136,7 +137,8 @@ public final class Rewind implements AutoCloseable {
         if (configuration == null) {
             throw new IllegalStateException("a new cluster needs a snapshot, a state or the first entry of a log");
         }
-        Configuration alone = Survivor.alone(new Member(self.id(), self.address(), incarnation), configuration);
+        Configuration alone =
+                Survivor.alone(new Member(self.id(), self.address(), incarnation), configuration, new SecureRandom());
         LogId id = new LogId(Math.max(formerTerm, last.term()) + 1, last.index() + 1);
         append(LogEntry.of(id, EntryType.CONFIGURATION, Math.max(formerTimestamp, timestamp) + 1, alone.encode()));
         flush();

@@ -4,9 +4,9 @@ import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Input;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.consensus.RecoveredState;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.ClockReading;
-import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;
@@ -31,9 +31,10 @@ import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.Verifier;
 import java.io.IOException;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +155,11 @@ public final class Survivor implements AutoCloseable {
      * @throws StorageException if the server has no data or only a damaged snapshot, or the log cannot be written
      */
     public Configuration beginNewCluster(String address) {
+        return beginNewCluster(address, new SecureRandom());
+    }
+
+    /** Like {@link #beginNewCluster(String)}, with another source for the random part of the id, as in a simulation. */
+    public Configuration beginNewCluster(String address, RandomGenerator random) {
         start.requireSource(false);
         if (evidence.last().equals(LogId.ZERO)) {
             throw new StorageException(evidence.node() + " has no data from which a cluster could be recovered");
@@ -161,7 +167,7 @@ public final class Survivor implements AutoCloseable {
         long term = evidence.term() + 1;
         LogId id = new LogId(term, evidence.last().index() + 1);
         Configuration alone =
-                alone(new Member(evidence.node(), address, evidence.incarnation()), evidence.configuration());
+                alone(new Member(evidence.node(), address, evidence.incarnation()), evidence.configuration(), random);
         unfinished.forEach(this::finish);
         // It must begin a term: that distinguishes a recovery from a change of members, see
         // RecoveredLog.recoveryIndex().
@@ -171,9 +177,13 @@ public final class Survivor implements AutoCloseable {
     }
 
     /** A new cluster of one member, with the lease and levels of the former one. */
-    static Configuration alone(Member self, Configuration former) {
+    static Configuration alone(Member self, Configuration former, RandomGenerator random) {
         return new Configuration(
-                new ClusterId(UUID.randomUUID()), List.of(self), List.of(), former.leaseMillis(), former.levels());
+                Lineage.recovered(former, random.nextLong()),
+                List.of(self),
+                List.of(),
+                former.leaseMillis(),
+                former.levels());
     }
 
     private void finish(Effect effect) {

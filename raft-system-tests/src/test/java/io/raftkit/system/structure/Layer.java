@@ -31,7 +31,7 @@ record Layer(String packages, List<Layer> mayUse) {
             layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer HOST = layer("host..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, RUNTIME);
-    static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
+    static final Layer RECOVERY = layer("recovery..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer API = layer(
             "", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, MACHINES, SESSION, RUNTIME, HOST, RECOVERY, MEMORY, CODEC);

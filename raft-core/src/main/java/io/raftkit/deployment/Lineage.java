@@ -1,0 +1,97 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Snapshot;
+import java.util.UUID;
+
+/**
+ * The origin of a recovered or restored cluster, which is part of its id. So every replica and client has it, also
+ * after moves, and earlier releases pass it on.
+ *
+ * <pre>
+ *   high bits   parent 28 | random 20 | UUID version 4 | random 8 | former voters 4
+ *   low bits    UUID variant 2 | random 6 | backup 28 | grandparent 28
+ * </pre>
+ *
+ * <p>Parent, grandparent and backup are hashes; 0 means none. The variant is 3, and that of all other ids is 2. Only
+ * descent counts: by generations or clocks, a cluster could outrank a later restore of an older backup.
+ */
+public final class Lineage {
+    private static final int HASH_BITS = 28;
+    private static final long HASH = (1L << HASH_BITS) - 1;
+    private static final int PARENT_SHIFT = Long.SIZE - HASH_BITS;
+    private static final long VARIANT = 3L << 62;
+    private static final long HIGH_RANDOM = 0xF_FFFF_0FF0L;
+    private static final long LOW_RANDOM = 0x3FL << 56;
+    private static final int MAX_VOTERS = 0xF;
+
+    // The UUID versions, by which StoreCheck knows whether a log may span two clusters.
+    private static final long RESTORED = 0x3000;
+    private static final long RECOVERED = 0x4000;
+
+    private Lineage() {}
+
+    /** The id for a cluster that is recovered from a survivor with this configuration. */
+    public static ClusterId recovered(Configuration former, long random) {
+        return id(former.clusterId(), RECOVERED | Math.min(votersToRegain(former), MAX_VOTERS), 0, random);
+    }
+
+    /** The id for a cluster that begins with this backup. */
+    public static ClusterId restored(Snapshot backup, long random) {
+        return id(backup.metadata().configuration().clusterId(), RESTORED, hash(backup.encode()), random);
+    }
+
+    private static ClusterId id(ClusterId parent, long versionAndVoters, long backup, long random) {
+        return new ClusterId(new UUID(
+                (hash(parent) << PARENT_SHIFT) | (random & HIGH_RANDOM) | versionAndVoters,
+                VARIANT | (random & LOW_RANDOM) | (backup << HASH_BITS) | parent(parent)));
+    }
+
+    /** Whether {@code later} comes from {@code earlier} by one or two recoveries or restores. */
+    public static boolean supersedes(ClusterId later, ClusterId earlier) {
+        long hash = hash(earlier);
+        return !later.equals(earlier)
+                && !earlier.equals(ClusterId.NONE)
+                && (parent(later) == hash || (low(later) & HASH) == hash);
+    }
+
+    /** Whether a cluster has begun with exactly this backup. */
+    public static boolean isRestoredFrom(ClusterId cluster, Snapshot backup) {
+        return parent(cluster) == hash(backup.metadata().configuration().clusterId())
+                && ((low(cluster) >>> HASH_BITS) & HASH) == hash(backup.encode());
+    }
+
+    /** The number of voters before the recovery that began this cluster; 0 if none did. */
+    public static int formerVoters(ClusterId cluster) {
+        return (int) (high(cluster) & MAX_VOTERS);
+    }
+
+    /** The number of voters that a recovery gives this group, whose last recovery may be unfinished. */
+    public static int votersToRegain(Configuration former) {
+        return Math.max(former.voters().size(), formerVoters(former.clusterId()));
+    }
+
+    private static long parent(ClusterId cluster) {
+        return high(cluster) >>> PARENT_SHIFT;
+    }
+
+    private static long high(ClusterId cluster) {
+        return low(cluster) == 0 ? 0 : cluster.value().getMostSignificantBits();
+    }
+
+    /** 0 for an id without an origin. */
+    private static long low(ClusterId cluster) {
+        long bits = cluster.value().getLeastSignificantBits();
+        return (bits & VARIANT) == VARIANT ? bits : 0;
+    }
+
+    private static long hash(ClusterId cluster) {
+        return hash(Bytes.utf8(cluster.toString()));
+    }
+
+    private static long hash(Bytes bytes) {
+        return Math.max(1, UUID.nameUUIDFromBytes(bytes.toByteArray()).getLeastSignificantBits() & HASH);
+    }
+}
