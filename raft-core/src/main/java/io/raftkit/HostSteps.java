@@ -7,9 +7,11 @@ import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -27,7 +29,7 @@ final class HostSteps extends LocalHost {
     @Override
     public HostFacts facts() {
         List<ReplicaFacts> all = host.stored().stream().map(this::facts).toList();
-        return new HostFacts(host.endpoint(), "", false, Integer.MAX_VALUE, all);
+        return new HostFacts(host.endpoint(), host.zone(), false, Integer.MAX_VALUE, all);
     }
 
     private ReplicaFacts facts(GroupId group) {
@@ -37,14 +39,35 @@ final class HostSteps extends LocalHost {
         }
         NodeHealth health = replica.node().monitor().health();
         return new ReplicaFacts(
-                group,
-                replica.node().incarnation(),
-                health.isLive() ? replica.node().monitor().status() : null,
-                health.reason());
+                        group,
+                        replica.node().incarnation(),
+                        health.isLive() ? replica.node().monitor().status() : null,
+                        health.reason())
+                .withFirstMembers(replica.firstMembers());
     }
 
     @Override
     public CompletableFuture<Void> run(Step step) {
+        if (step instanceof Step.Create create) {
+            return CompletableFuture.runAsync(() -> create(create), Runnable::run);
+        }
         return CompletableFuture.failedFuture(new InvalidRequestException(host.id() + " cannot run " + step));
+    }
+
+    private void create(Step.Create step) {
+        GroupId group = step.group();
+        if (!host.isStored(group)) {
+            host.group(group).members(step.members()).start();
+        }
+        ReplicaFacts replica = facts(group);
+        List<NodeId> present = replica.firstMembers().isEmpty() ? replica.members() : ids(replica.firstMembers());
+        if (!present.equals(ids(step.members()))) {
+            throw new InvalidRequestException("group " + group + " exists on " + host.id()
+                    + (present.isEmpty() ? ", but " + replica.problem() : " with the members " + present));
+        }
+    }
+
+    private static List<NodeId> ids(List<Endpoint> members) {
+        return members.stream().map(Endpoint::id).sorted().toList();
     }
 }

@@ -160,6 +160,10 @@ public final class RaftHost implements AutoCloseable {
         return settings.self();
     }
 
+    String zone() {
+        return settings.zone();
+    }
+
     /**
      * Begins to set up a group: a new one, or one that is {@linkplain #stored stored} and does not run. The builder
      * has the settings that {@link RaftHostBuilder#groups} makes.

@@ -35,6 +35,7 @@ public final class RaftHostBuilder {
     private @Nullable NodeId id;
     private @Nullable String address;
     private GroupId deployment = GroupId.DEFAULT;
+    private String zone = "";
     private @Nullable Path directory;
     private @Nullable SharedLog log;
     private @Nullable BiFunction<GroupId, Incarnation, SnapshotStore> snapshots;
@@ -65,6 +66,21 @@ public final class RaftHostBuilder {
      */
     public RaftHostBuilder deployment(String name) {
         deployment = GroupId.of(name);
+        return this;
+    }
+
+    /**
+     * The rack or data centre of this host; default none. The jobs of {@code client.hosts()} and of the command line
+     * spread each group over the zones, so that with three of them, none has a majority.
+     *
+     * @param name 1 to 64 letters, digits, dots, dashes or underscores
+     */
+    public RaftHostBuilder zone(String name) {
+        if (!name.matches("[A-Za-z0-9._-]{1,64}")) {
+            throw new IllegalArgumentException("a zone is 1 to 64 letters, digits, dots, dashes or underscores, not '"
+                    + Endpoint.printable(name) + "'");
+        }
+        zone = name;
         return this;
     }
 
@@ -148,6 +164,7 @@ public final class RaftHostBuilder {
         HostSettings settings = new HostSettings(
                 deployment,
                 self,
+                zone,
                 config,
                 Objects.requireNonNullElse(limits, HostLimits.DEFAULTS),
                 random == null ? new SecureRandom() : random);

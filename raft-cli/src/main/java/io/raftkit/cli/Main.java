@@ -7,6 +7,7 @@ import io.raftkit.cli.backup.RestoreGroupsCommand;
 import io.raftkit.cli.backup.SnapshotCommand;
 import io.raftkit.cli.cluster.DrainCommand;
 import io.raftkit.cli.cluster.GroupCommand;
+import io.raftkit.cli.cluster.HostCommand;
 import io.raftkit.cli.cluster.LeaderCommand;
 import io.raftkit.cli.cluster.LockCommand;
 import io.raftkit.cli.cluster.MemberCommand;
@@ -94,6 +95,7 @@ public final class Main {
                 .addSubcommand(new LeaderCommand())
                 .addSubcommand(new VersionCommand())
                 .addSubcommand(new CommandLine(new GroupCommand()).addSubcommand(new RestoreGroupsCommand()))
+                .addSubcommand(new HostCommand())
                 .addSubcommand(new DrainCommand())
                 .addSubcommand(new LockCommand())
                 .addSubcommand(new BackupCommand())

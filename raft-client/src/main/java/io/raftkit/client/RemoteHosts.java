@@ -16,6 +16,13 @@ import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.HostReports;
 import io.raftkit.client.protocol.Requests;
+import io.raftkit.deployment.CleanHost;
+import io.raftkit.deployment.CreateGroups;
+import io.raftkit.deployment.DrainHost;
+import io.raftkit.deployment.FillHost;
+import io.raftkit.deployment.Goal;
+import io.raftkit.deployment.Job;
+import io.raftkit.deployment.ReplaceHosts;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -106,6 +113,57 @@ public final class RemoteHosts {
         Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
         return new SingleCall<>(calls, request, servers.get(host), reply -> HostReports.decodeRisks(reply.body()))
                 .send();
+    }
+
+    /**
+     * A job that creates the groups {@code prefix-0} to {@code prefix-(count - 1)}, spread over hosts and zones, and
+     * succeeds when all serve. It keeps those that exist, which must have the same number of voters.
+     */
+    public HostJob createGroups(String prefix, int count, int replicas) {
+        return newJob(new CreateGroups(prefix, count, replicas));
+    }
+
+    /**
+     * A job that gives each group of dead hosts new replicas, and removes the dead members. It names the groups that
+     * have no majority left, and then fails.
+     *
+     * @param targets empty for all hosts. A dead host that runs again with an empty disk gets its own replicas back if
+     *     it is among them
+     */
+    public HostJob replaceHosts(Collection<NodeId> dead, Collection<NodeId> targets) {
+        return newJob(new ReplaceHosts(List.copyOf(dead), List.copyOf(targets)));
+    }
+
+    /** A job that moves replicas from the fullest hosts to this one, until it has its share. */
+    public HostJob fillHost(NodeId host) {
+        return newJob(new FillHost(host));
+    }
+
+    /**
+     * A job for a host that returns after it was replaced. It deletes each replica whose removal its leader confirms,
+     * and sets those of superseded clusters aside.
+     */
+    public HostJob cleanHost(NodeId host) {
+        return newJob(new CleanHost(host));
+    }
+
+    /**
+     * A job that moves all replicas off a host. Unlike {@link #drain}, it respects zones. The host takes no replicas
+     * until {@link #undrainHost}, also if the job fails.
+     *
+     * @param targets empty for all other hosts
+     */
+    public HostJob drainHost(NodeId host, Collection<NodeId> targets) {
+        return newJob(new DrainHost(host, List.copyOf(targets)));
+    }
+
+    /** A job that lets a drained host take replicas and leaders again. It moves none. */
+    public HostJob undrainHost(NodeId host) {
+        return newJob(DrainHost.undo(host));
+    }
+
+    private HostJob newJob(Goal goal) {
+        return new HostJob(calls, new Job(hosts, goal));
     }
 
     /**

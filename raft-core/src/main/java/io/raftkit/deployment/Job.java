@@ -1,5 +1,6 @@
 package io.raftkit.deployment;
 
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.NodeId;
 import java.util.List;
@@ -21,6 +22,7 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
     /** What {@link #run} would begin with. Changes nothing. */
     public CompletableFuture<Plan> plan() {
         return hosts.survey().thenApply(survey -> {
+            requireSteps(survey);
             goal.check(survey);
             return goal.plan(complete(survey), List.of());
         });
@@ -36,7 +38,15 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
         return new Runner(this, progress).start();
     }
 
+    private static void requireSteps(Survey survey) {
+        if (!survey.withoutSteps().isEmpty()) {
+            throw new InvalidRequestException(
+                    "this job needs RaftKit 0.4.0 or later on all hosts: upgrade " + Plan.names(survey.withoutSteps()));
+        }
+    }
+
     Survey complete(Survey survey) {
+        requireSteps(survey);
         Set<NodeId> excused = new TreeSet<>(absent);
         excused.addAll(goal.lost());
         List<String> gaps = survey.gaps(excused);

@@ -23,6 +23,6 @@ public abstract class LocalHost {
     /** Wakes no quiet group. */
     public abstract HostFacts facts();
 
-    /** Does not block. */
+    /** Does not block, except for {@link Step.Create}: the threads of its callers share their syncs. */
     public abstract CompletableFuture<Void> run(Step step);
 }

@@ -56,12 +56,23 @@ public final class Planner {
             if (!uncounted.contains(group.name())) {
                 count(configuration.voters());
             }
+            reserveRoom(group);
             configuration.members().stream()
                     .filter(member -> !member.isVoter() && group.replicas().containsKey(member.id()))
                     .forEach(member -> catchingUp
                             .computeIfAbsent(group.name(), name -> new HashSet<>())
                             .add(member.id()));
         }
+    }
+
+    /** The members of a half-created group cannot change, so other groups must not take their room. */
+    private void reserveRoom(SurveyedGroup group) {
+        group.replicas().values().stream()
+                .flatMap(replica -> replica.firstMembers().stream())
+                .map(Endpoint::id)
+                .distinct()
+                .filter(host -> !group.replicas().containsKey(host))
+                .forEach(host -> arrivals.merge(host, 1, Integer::sum));
     }
 
     /** Chooses only among these hosts, unless there are none. */

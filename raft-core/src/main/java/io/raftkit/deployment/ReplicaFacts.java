@@ -17,9 +17,20 @@ import org.jspecify.annotations.Nullable;
  * @param status null if it does not run
  * @param problem the reason of its health; empty if nothing is wrong
  * @param cluster {@link ClusterId#NONE} if it has not joined one yet, or the host cannot tell
+ * @param firstMembers those with which it waits to begin a new group; otherwise none
  */
 public record ReplicaFacts(
-        GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
+        GroupId group,
+        Incarnation incarnation,
+        @Nullable NodeStatus status,
+        String problem,
+        ClusterId cluster,
+        List<Endpoint> firstMembers) {
+    public ReplicaFacts(
+            GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
+        this(group, incarnation, status, problem, cluster, List.of());
+    }
+
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
         this(
                 group,
@@ -27,6 +38,13 @@ public record ReplicaFacts(
                 status,
                 problem,
                 status == null ? ClusterId.NONE : status.configuration().clusterId());
+    }
+
+    /** Keeps the members only while the group has not begun. */
+    public ReplicaFacts withFirstMembers(List<Endpoint> first) {
+        return status == null || !members().isEmpty()
+                ? this
+                : new ReplicaFacts(group, incarnation, status, problem, cluster, first);
     }
 
     /** The sorted members that it knows; none if it does not run. */

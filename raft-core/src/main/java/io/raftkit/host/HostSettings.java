@@ -13,12 +13,13 @@ import java.util.random.RandomGenerator;
  *
  * @param deployment the name that all hosts share
  * @param self its id and address
+ * @param zone empty if it names none
  * @param config the default of its groups
  * @param limits for all groups together
  * @param random the source of {@link #newRandom}; not used otherwise, because it is not thread-safe
  */
 public record HostSettings(
-        GroupId deployment, Endpoint self, RaftConfig config, HostLimits limits, RandomGenerator random) {
+        GroupId deployment, Endpoint self, String zone, RaftConfig config, HostLimits limits, RandomGenerator random) {
     /** The id of the host, and of each of its nodes. */
     public NodeId id() {
         return self.id();

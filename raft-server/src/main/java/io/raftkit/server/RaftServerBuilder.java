@@ -82,6 +82,11 @@ public final class RaftServerBuilder {
         return with(Settings.NEVER_BOOTSTRAP, true);
     }
 
+    /** See {@link RaftHostBuilder#zone}. Only for a host. */
+    public RaftServerBuilder zone(String name) {
+        return parsed(Settings.ZONE, name);
+    }
+
     /** The address at which the other nodes reach a node that joins. */
     public RaftServerBuilder address(String value) {
         return parsed(Settings.ADDRESS, value);

@@ -2,6 +2,7 @@ package io.raftkit.cli.cluster;
 
 import io.raftkit.cli.cluster.Deployment.Group;
 import io.raftkit.client.HostReport.Replica;
+import io.raftkit.deployment.CreateGroups;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
@@ -69,19 +70,48 @@ public final class GroupCommand {
 
     @Command(
             name = "create",
-            description = "Creates an empty group on all its members. Their application must accept its name.",
-            footer = {"", "Example: raftkit group create orders-7 --members n1,n2,n3"})
+            description = {
+                "Creates an empty group on its members, or several groups on hosts that it chooses.",
+                "Their application must accept the names."
+            },
+            footer = {
+                "",
+                "Example: raftkit group create orders-7 --members n1,n2,n3",
+                "Example: raftkit group create orders --count 200 --replicas 3"
+            })
     int create(
             @Mixin ServerOptions on,
+            @Mixin JobOptions job,
             @Parameters(paramLabel = "NAME", description = NAME) GroupId group,
             @Option(
                             names = "--members",
-                            required = true,
                             split = ",",
                             paramLabel = "HOST",
                             description = "The ids of the hosts; ID=HOST:PORT for one whose address is not known.")
-                    List<String> members)
+                    @Nullable
+                    List<String> members,
+            @Option(names = "--count", paramLabel = "N", description = "Create N groups: NAME-0, NAME-1 and so on.")
+                    @Nullable
+                    Integer count,
+            @Option(names = "--replicas", paramLabel = "R", description = "Instead of --members: how many each gets.")
+                    @Nullable
+                    Integer replicas)
             throws IOException {
+        if (members == null && replicas != null) {
+            CreateGroups goal;
+            try {
+                goal = count == null
+                        ? new CreateGroups(List.of(group), replicas)
+                        : new CreateGroups(group.value(), count, replicas);
+            } catch (IllegalArgumentException e) {
+                throw on.wrongUsage(String.valueOf(e.getMessage()));
+            }
+            return job.run(
+                    on, goal, count == null ? "group " + group + " serves" : count + " of " + count + " groups serve");
+        }
+        if (members == null || replicas != null || count != null || job.isPlan()) {
+            throw on.wrongUsage("give either --members or --replicas; --count and --plan need --replicas");
+        }
         try (HostsAccess hosts = on.hosts()) {
             hosts.create(group, members);
         }

@@ -1,5 +1,6 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.Step;
 import io.raftkit.deployment.Survey;
@@ -59,6 +60,11 @@ final class HttpJobs implements Hosts, AutoCloseable {
                     }
                 },
                 threads);
+    }
+
+    @Override
+    public boolean isFinal(Throwable failure) {
+        return FailureCode.of(failure) == FailureCode.NOT_ALLOWED;
     }
 
     @Override

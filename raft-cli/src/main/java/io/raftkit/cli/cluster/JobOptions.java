@@ -32,9 +32,12 @@ public final class JobOptions {
         return isPlan;
     }
 
-    /** Whether any of these options is given. */
-    public boolean isGiven() {
-        return isPlan || !absent.isEmpty();
+    /** Connects to the hosts for one job, and returns the exit code. */
+    int run(ServerOptions on, Goal goal, String done) throws IOException {
+        try (HostsAccess hosts = on.hosts()) {
+            run(on, hosts.forJobs(), goal, done);
+        }
+        return 0;
     }
 
     /** Prints the plan with {@code --plan}. Otherwise runs the job, and prints {@code done} if it succeeds. */

@@ -114,9 +114,7 @@ public class ServerOptions {
         }
         Certificates tls = clients.certificates;
         if ((tls == null) != (trust == null)) {
-            throw new ParameterException(
-                    Objects.requireNonNull(command).commandLine(),
-                    "TLS at a client port needs both --tls-cert and --tls-trust");
+            throw wrongUsage("TLS at a client port needs both --tls-cert and --tls-trust");
         }
         if (tls != null && trust != null) {
             Path key = tls.key == null ? tls.certificate : tls.key;
@@ -173,6 +171,10 @@ public class ServerOptions {
                     + " for instance the output of 'openssl rand -hex 32'");
         }
         return token;
+    }
+
+    ParameterException wrongUsage(String message) {
+        return new ParameterException(Objects.requireNonNull(command).commandLine(), message);
     }
 
     /** The standard output of the command. */

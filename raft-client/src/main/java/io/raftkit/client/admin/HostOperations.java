@@ -156,6 +156,10 @@ public final class HostOperations {
 
     /** Runs a step of a job. */
     public CompletableFuture<Void> run(Step step) {
+        if (step instanceof Step.Create create) {
+            return workers.run(
+                    create.group(), () -> LocalHost.of(host).run(step).join());
+        }
         return LocalHost.of(host).run(step).whenComplete((done, failure) -> onChange.run());
     }
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.raftkit.client.admin.DeploymentText;
 import io.raftkit.client.admin.EarlierHosts;
+import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
@@ -62,6 +63,11 @@ public final class PortHosts implements Hosts {
         return calls.asChange(found.thenCompose(any -> new SingleCall<Void>(
                         calls, request, servers.nanoTime() + FOREVER, servers.get(host), reply -> null)
                 .send()));
+    }
+
+    @Override
+    public boolean isFinal(Throwable failure) {
+        return FailureCode.of(failure) == FailureCode.NOT_ALLOWED;
     }
 
     @Override

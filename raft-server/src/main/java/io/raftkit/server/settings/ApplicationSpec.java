@@ -97,6 +97,9 @@ public record ApplicationSpec(
                 || Settings.OF_HOST.settings().stream().anyMatch(given::has)) {
             throw new BadInputException("hostRoutes(..), host(..) and the limits of a host need groups(..)");
         }
+        if (given.has(Settings.ZONE)) {
+            throw new BadInputException("only a host has a zone: leave it out, or set groups(..)");
+        }
         return new Lone(
                 given.find(Settings.NODE).orElse(given.node()),
                 given.orNull(Settings.STATE_MACHINE),
@@ -112,10 +115,12 @@ public record ApplicationSpec(
             throw new BadInputException("log(..), snapshots(..) and node(..) are for one node:"
                     + " on a host, set them in groups(..) or host(..)");
         }
+        Optional<String> zone = given.find(Settings.ZONE);
+        Consumer<RaftHostBuilder> inZone = host -> zone.ifPresent(host::zone);
         return new Groups(
                 defaults,
                 given.get(Settings.GROUPS),
-                given.find(Settings.HOST).orElse(host -> {}),
+                given.find(Settings.HOST).map(inZone::andThen).orElse(inZone),
                 deployment,
                 Settings.OF_HOST.applied(given, HostLimits.builder()).build(),
                 given.orNull(Settings.HOST_ROUTES));

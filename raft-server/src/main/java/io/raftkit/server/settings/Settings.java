@@ -71,6 +71,8 @@ public final class Settings {
     public static final Setting<GroupId> GROUP = named(
             text("group").as(GroupId::of).orElse(GroupId.DEFAULT),
             "the name of the Raft group, or of a host's deployment");
+    public static final Setting<String> ZONE =
+            named(text("zone").checkedBy(name -> RaftHost.builder().zone(name)), "the rack or data centre of a host");
     public static final Setting<Duration> STOP_TIMEOUT = named(
             Setting.of("stopTimeout", Duration.class).orElse(Duration.ofSeconds(10)),
             "how long a stop waits for requests");

@@ -1,0 +1,108 @@
+package io.raftkit.cli.cluster;
+
+import io.raftkit.deployment.CleanHost;
+import io.raftkit.deployment.DrainHost;
+import io.raftkit.deployment.FillHost;
+import io.raftkit.deployment.ReplaceHosts;
+import io.raftkit.model.NodeId;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The jobs for hosts that come and go. */
+@Command(
+        name = "host",
+        description = {
+            "Replaces, fills, cleans and drains hosts of groups.",
+            "Each job moves a few replicas at a time. If it is interrupted, repeat it."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  raftkit host replace n3 --plan",
+            "  raftkit host fill n6",
+            "",
+            "Exit codes: 0 if the job is complete, 1 if not, 2 on wrong usage."
+        })
+public final class HostCommand {
+    private static final String HOST = "The id of the host.";
+    private static final String TARGETS = "The ids of the hosts that get the replicas. Default: all others.";
+
+    @Command(
+            name = "replace",
+            description = {
+                "Gives each group of a dead host a new replica, and removes the dead member.",
+                "If the host runs again with an empty disk, name it with --to as well."
+            },
+            footer = {"", "Example: raftkit host replace n3 --to n6"})
+    int replace(
+            @Mixin ServerOptions on,
+            @Mixin JobOptions job,
+            @Parameters(arity = "1", split = ",", paramLabel = "DEAD", description = "The ids of the dead hosts.")
+                    List<NodeId> dead,
+            @Option(names = "--to", split = ",", paramLabel = "HOST", description = TARGETS) @Nullable List<NodeId> to)
+            throws IOException {
+        return job.run(
+                on,
+                new ReplaceHosts(dead, to == null ? List.of() : to),
+                "all replicas of " + Deployment.names(dead) + " are replaced");
+    }
+
+    @Command(
+            name = "fill",
+            description = "Moves replicas from the fullest hosts to this one, until it has its share.",
+            footer = {"", "Example: raftkit host fill n6"})
+    int fill(
+            @Mixin ServerOptions on,
+            @Mixin JobOptions job,
+            @Parameters(paramLabel = "HOST", description = HOST) NodeId host)
+            throws IOException {
+        return job.run(on, new FillHost(host), "host " + host + " has its share of the replicas");
+    }
+
+    @Command(
+            name = "clean",
+            description = {
+                "Deletes the replicas of a host whose removal their leaders confirm.",
+                "Replicas of superseded clusters are set aside with their data."
+            },
+            footer = {"", "Example: raftkit host clean n3"})
+    int clean(
+            @Mixin ServerOptions on,
+            @Mixin JobOptions job,
+            @Parameters(paramLabel = "HOST", description = HOST) NodeId host)
+            throws IOException {
+        return job.run(on, new CleanHost(host), "host " + host + " has no old replicas");
+    }
+
+    @Command(
+            name = "drain",
+            description = "Moves all replicas off a host, which takes no others until it is undrained.",
+            footer = {"", "Example: raftkit host drain n1"})
+    int drain(
+            @Mixin ServerOptions on,
+            @Mixin JobOptions job,
+            @Parameters(paramLabel = "HOST", description = HOST) NodeId host,
+            @Option(names = "--to", split = ",", paramLabel = "HOST", description = TARGETS) @Nullable List<NodeId> to)
+            throws IOException {
+        return job.run(
+                on,
+                new DrainHost(host, to == null ? List.of() : to),
+                "host " + host + " has no replicas: it can be stopped now");
+    }
+
+    @Command(
+            name = "undrain",
+            description = "Lets a drained host take replicas and leaders again. It moves none.",
+            footer = {"", "Example: raftkit host undrain n1"})
+    int undrain(
+            @Mixin ServerOptions on,
+            @Mixin JobOptions job,
+            @Parameters(paramLabel = "HOST", description = HOST) NodeId host)
+            throws IOException {
+        return job.run(on, DrainHost.undo(host), "host " + host + " takes replicas again");
+    }
+}

@@ -1,0 +1,177 @@
+package io.raftkit.deployment;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The groups exist with this number of voters, and serve.
+ *
+ * <p>A group that is half created keeps the members that its replicas wait for. The others are placed in the given
+ * order, and each counts only those before it. So a repeated run also agrees with creations that are still under way.
+ */
+public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
+    private static final int MAX_GROUPS = 100_000;
+
+    public CreateGroups {
+        names = names.stream().distinct().toList();
+        requireCount(names.size());
+        if (replicas < 1) {
+            throw new IllegalArgumentException("a group needs at least 1 replica, not " + replicas);
+        }
+    }
+
+    /** The groups {@code prefix-0} and so on. */
+    public CreateGroups(String prefix, int count, int replicas) {
+        this(
+                IntStream.range(0, requireCount(count))
+                        .mapToObj(i -> GroupId.of(prefix + "-" + i))
+                        .toList(),
+                replicas);
+    }
+
+    private static int requireCount(int count) {
+        if (count < 1 || count > MAX_GROUPS) {
+            throw new IllegalArgumentException("the count of groups must be 1 to " + MAX_GROUPS + ", not " + count);
+        }
+        return count;
+    }
+
+    /** Creations copy no data, and those that reach a host together share its syncs. */
+    @Override
+    public int concurrency() {
+        return 32;
+    }
+
+    @Override
+    public void check(Survey survey) {
+        Map<GroupId, List<SurveyedGroup>> existing = existing(survey);
+        for (GroupId name : names) {
+            for (SurveyedGroup group : existing.getOrDefault(name, List.of())) {
+                int present = members(group).size();
+                if (present > 0 && present != replicas) {
+                    throw new InvalidRequestException("group " + name + " exists with " + present + " replicas, not "
+                            + replicas + ": ask for " + present + ", or choose other names");
+                }
+            }
+        }
+        Set<NodeId> usable = new TreeSet<>(survey.silent().keySet());
+        survey.hosts().values().stream().filter(host -> !host.isDrained()).forEach(host -> usable.add(host.id()));
+        if (usable.size() < replicas && !existing.keySet().containsAll(names)) {
+            throw new InvalidRequestException(replicas + " replicas need " + replicas + " hosts, but only " + usable
+                    + " are known and not drained: add hosts, or ask for fewer replicas");
+        }
+    }
+
+    private static Map<GroupId, List<SurveyedGroup>> existing(Survey survey) {
+        return survey.groups().stream().collect(Collectors.groupingBy(SurveyedGroup::name));
+    }
+
+    @Override
+    public Plan plan(Survey survey, List<Task> failed) {
+        Plan plan = new Plan();
+        Planner planner = new Planner(survey, Set.copyOf(names));
+        Map<GroupId, List<SurveyedGroup>> existing = existing(survey);
+        for (GroupId name : names) {
+            List<SurveyedGroup> clusters = existing.getOrDefault(name, List.of());
+            if (clusters.isEmpty()) {
+                begin(name, planner, plan);
+            } else if (clusters.size() == 1) {
+                List<Endpoint> members = members(clusters.get(0));
+                planner.count(ids(members));
+                planner.checkZones(name, ids(members), plan);
+                resume(clusters.get(0), members, survey, plan);
+            } else {
+                plan.block(name, "several clusters have this name: see 'raftkit group list --trouble'");
+            }
+        }
+        return plan;
+    }
+
+    private void begin(GroupId name, Planner planner, Plan plan) {
+        List<Endpoint> members = planner.complete(name, List.of(), replicas);
+        if (members.size() < replicas) {
+            plan.block(
+                    name,
+                    "fewer than " + replicas + " hosts have room: add hosts, free their disks, or raise maxGroups");
+        } else {
+            planner.checkZones(name, ids(members), plan);
+            plan.add(creation(name, members, ids(members)));
+        }
+    }
+
+    private void resume(SurveyedGroup group, List<Endpoint> members, Survey survey, Plan plan) {
+        List<NodeId> ids = ids(members);
+        List<NodeId> lacking =
+                ids.stream().filter(id -> !group.replicas().containsKey(id)).toList();
+        if (!group.configuration().members().isEmpty()) {
+            ids.stream()
+                    .filter(survey.hosts()::containsKey)
+                    .map(id -> whyNotServing(group, id))
+                    .filter(reason -> !reason.isEmpty())
+                    .findFirst()
+                    .or(() -> group.leader().isEmpty() ? Optional.of("it has no leader") : Optional.empty())
+                    .ifPresent(reason -> plan.await(group.name(), reason));
+        } else if (ids.size() != replicas
+                || !survey.hosts().keySet().containsAll(ids)
+                || group.replicas().values().stream()
+                        .anyMatch(each -> !ids(each.firstMembers()).equals(ids))) {
+            plan.block(
+                    group.name(),
+                    "its replicas do not run, or wait for different or absent members: start them,"
+                            + " or delete them with 'raftkit group remove'");
+        } else if (lacking.isEmpty()) {
+            plan.await(group.name(), "it has not begun: its hosts must reach each other, without neverBootstrap");
+        } else {
+            plan.add(creation(group.name(), members, lacking));
+        }
+    }
+
+    private static String whyNotServing(SurveyedGroup group, NodeId voter) {
+        ReplicaFacts replica = group.replicas().get(voter);
+        if (replica == null) {
+            return "its member " + voter + " has no replica";
+        }
+        NodeStatus status = replica.status();
+        boolean hasCommitted = status != null
+                && status.leader() != null
+                && status.commitIndex() >= Math.max(1, status.configurationIndex());
+        return hasCommitted || !replica.problem().isEmpty() ? replica.problem() : voter + " waits for a leader";
+    }
+
+    private static Task creation(GroupId name, List<Endpoint> members, List<NodeId> lacking) {
+        Step step = new Step.Create(name, members);
+        return Task.of(
+                name,
+                "create on " + Plan.names(lacking),
+                hosts -> CompletableFuture.allOf(
+                        lacking.stream().map(id -> hosts.run(id, step)).toArray(CompletableFuture<?>[]::new)));
+    }
+
+    /** The voters, or before the group has begun, the members that a replica waits for. */
+    private static List<Endpoint> members(SurveyedGroup group) {
+        Configuration configuration = group.configuration();
+        if (configuration.members().isEmpty()) {
+            return group.replicas().values().iterator().next().firstMembers();
+        }
+        Set<NodeId> voters = configuration.voters();
+        return configuration.endpoints().stream()
+                .filter(each -> voters.contains(each.id()))
+                .toList();
+    }
+
+    private static List<NodeId> ids(List<Endpoint> hosts) {
+        return hosts.stream().map(Endpoint::id).sorted().toList();
+    }
+}

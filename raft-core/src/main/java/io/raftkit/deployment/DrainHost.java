@@ -1,0 +1,54 @@
+package io.raftkit.deployment;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.NodeId;
+import java.util.List;
+
+/**
+ * The host is marked as drained, is a member of no group, and has no replica.
+ *
+ * @param targets empty for all other hosts
+ */
+public record DrainHost(NodeId host, List<NodeId> targets) implements Goal {
+    public DrainHost {
+        targets = List.copyOf(targets);
+    }
+
+    @Override
+    public void check(Survey survey) {
+        Slips.answering(survey, host);
+        if (targets.contains(host)) {
+            throw new InvalidRequestException("host " + host + " cannot be drained to itself: name other targets");
+        }
+        targets.forEach(target -> Slips.requireTarget(survey, target));
+    }
+
+    @Override
+    public Plan plan(Survey survey, List<Task> failed) {
+        Plan plan = marking(survey, host, true);
+        Planner planner = new Planner(survey).onlyTo(targets).avoid(failed);
+        for (Relocation group : Relocation.all(survey, plan)) {
+            if (!group.isMember(host) || group.isSuperseded()) {
+                CleanHost.clean(group, host);
+            } else if (group.requireReady()) {
+                group.moveAway(host, planner, List.of());
+                planner.checkZones(group.name(), group.voters(), plan);
+            }
+        }
+        return plan;
+    }
+
+    /** The host takes replicas and leaders again. */
+    public static Goal undo(NodeId host) {
+        return (survey, failed) -> marking(survey, host, false);
+    }
+
+    private static Plan marking(Survey survey, NodeId host, boolean isDrained) {
+        Plan plan = new Plan();
+        if (Slips.answering(survey, host).isDrained() != isDrained) {
+            String action = isDrained ? "mark as drained" : "mark as not drained";
+            plan.add(new Task("host " + host, action, null, hosts -> hosts.run(host, new Step.MarkDrained(isDrained))));
+        }
+        return plan;
+    }
+}

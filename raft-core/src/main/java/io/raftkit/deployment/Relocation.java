@@ -1,0 +1,203 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Suffrage;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Plans the changes of one group's replicas. */
+final class Relocation {
+    private final Survey survey;
+    private final SurveyedGroup group;
+    private final List<SurveyedGroup> ofSameName;
+    private final Configuration configuration;
+    private final Plan plan;
+
+    /** After the moves that are planned so far. */
+    private final Set<NodeId> voters;
+
+    private Relocation(Survey survey, SurveyedGroup group, List<SurveyedGroup> ofSameName, Plan plan) {
+        this.ofSameName = ofSameName;
+        this.survey = survey;
+        this.group = group;
+        this.plan = plan;
+        this.configuration = group.configuration();
+        this.voters = new TreeSet<>(configuration.voters());
+    }
+
+    static List<Relocation> all(Survey survey, Plan plan) {
+        List<SurveyedGroup> groups = survey.groups();
+        Map<GroupId, List<SurveyedGroup>> byName = groups.stream().collect(Collectors.groupingBy(SurveyedGroup::name));
+        return groups.stream()
+                .map(group -> new Relocation(survey, group, byName.getOrDefault(group.name(), List.of()), plan))
+                .toList();
+    }
+
+    boolean isSuperseded() {
+        return group.isSupersededAmong(ofSameName);
+    }
+
+    /** Whether the host has a replica of another cluster with this name. */
+    boolean hasNamesake(NodeId host) {
+        return ofSameName.stream()
+                .anyMatch(other -> !other.cluster().equals(group.cluster())
+                        && !other.cluster().equals(ClusterId.NONE)
+                        && other.replicas().containsKey(host));
+    }
+
+    GroupId name() {
+        return group.name();
+    }
+
+    Set<NodeId> voters() {
+        return voters;
+    }
+
+    List<NodeId> votersWithout(NodeId host) {
+        return voters.stream().filter(id -> !id.equals(host)).toList();
+    }
+
+    boolean isMember(NodeId host) {
+        return configuration.concerns(host);
+    }
+
+    boolean isOn(NodeId host) {
+        return group.replicas().containsKey(host);
+    }
+
+    /** Whether the host has the replica that the configuration names. */
+    boolean holdsMember(NodeId host) {
+        ReplicaFacts replica = group.replicas().get(host);
+        return replica != null
+                && isMember(host)
+                && (replica.incarnation().equals(Incarnation.UNKNOWN)
+                        || configuration.isOf(host, replica.incarnation()));
+    }
+
+    boolean isLearner(NodeId host) {
+        return configuration.member(host).map(Member::suffrage).orElse(null) == Suffrage.LEARNER;
+    }
+
+    /** Whether a leader of the latest term has committed the configuration, and that is not joint. */
+    boolean isSettled() {
+        NodeStatus leader = group.leader()
+                .map(group.replicas()::get)
+                .map(ReplicaFacts::status)
+                .orElse(null);
+        return leader != null
+                && !configuration.isJoint()
+                && leader.commitIndex() >= leader.configurationIndex()
+                && group.replicas().values().stream()
+                        .map(ReplicaFacts::status)
+                        .noneMatch(each -> each != null && isMember(each.id()) && each.term() > leader.term());
+    }
+
+    /** Whether the members can be changed now. If not, the plan says why. */
+    boolean requireReady() {
+        if (configuration.members().isEmpty()) {
+            plan.block(
+                    name(),
+                    "no replica has begun or runs: repeat the creation, or use 'raftkit group start'"
+                            + " or 'raftkit group remove'");
+        } else if (lacksMajority(configuration.voters()) || lacksMajority(configuration.outgoingVoters())) {
+            plan.block(
+                    name(),
+                    "no majority of the voters answers with a replica: start their hosts, or if those"
+                            + " are lost for good, run 'raftkit group recover --lost HOST,..'");
+        } else if (!isSettled()) {
+            plan.await(name(), group.leader().isEmpty() ? "it has no leader" : "its leader or members are changing");
+        } else {
+            return true;
+        }
+        return false;
+    }
+
+    private boolean lacksMajority(Set<NodeId> all) {
+        return !all.isEmpty() && all.stream().filter(this::holdsMember).count() <= all.size() / 2;
+    }
+
+    /** Moves a member to the planner's choice among the hosts that are not excluded. */
+    void moveAway(NodeId source, Planner planner, Collection<NodeId> excluded) {
+        Set<NodeId> unfit = new TreeSet<>(excluded);
+        unfit.add(source);
+        survey.hosts().keySet().stream().filter(this::hasNamesake).forEach(unfit::add);
+        Optional<Endpoint> target = planner.choose(name(), votersWithout(source), unfit);
+        if (target.isEmpty()) {
+            plan.block(
+                    name(),
+                    "no host can take the place of " + source + ", because each is a member, drained, full"
+                            + " or not among the targets: add a host");
+            return;
+        }
+        planner.leave(source, votersWithout(source));
+        move(source, target.get());
+    }
+
+    void move(NodeId source, Endpoint target) {
+        if (isLeftOver(target.id())) {
+            discard(target.id(), configuration.endpoints());
+        }
+        boolean isInPlace = source.equals(target.id());
+        String action = isInPlace ? "rebuild on " + source : "move from " + source + " to " + target.id();
+        // Not at the source, which may be full, and stops being a member.
+        NodeId asked = Stream.concat(group.leader().stream(), voters.stream())
+                .filter(id -> !id.equals(source) && voters.contains(id) && runsOn(id))
+                .findFirst()
+                .orElse(source);
+        Step step = new Step.Move(name(), group.cluster(), source, target);
+        plan.add(Task.of(name(), action, asked, step).withTarget(target.id()));
+        if (voters.remove(source)) {
+            voters.add(target.id());
+        }
+        if (!isInPlace && isOn(source)) {
+            discard(
+                    source,
+                    Stream.concat(configuration.endpoints().stream(), Stream.of(target))
+                            .distinct()
+                            .toList());
+        }
+    }
+
+    private boolean runsOn(NodeId host) {
+        return holdsMember(host) && !replica(host).cluster().equals(ClusterId.NONE);
+    }
+
+    /** Whether the host has the replica of a former member. One that knows no cluster may be about to join. */
+    boolean isLeftOver(NodeId host) {
+        return isOn(host) && !holdsMember(host) && !replica(host).cluster().equals(ClusterId.NONE);
+    }
+
+    void discard(NodeId host) {
+        discard(host, configuration.endpoints());
+    }
+
+    private void discard(NodeId host, List<Endpoint> members) {
+        List<Endpoint> others =
+                members.stream().filter(each -> !each.id().equals(host)).toList();
+        Step step = new Step.Discard(name(), group.cluster(), replica(host).incarnation(), others);
+        plan.add(Task.of(name(), "delete the old replica on " + host, host, step));
+    }
+
+    void setAside(NodeId host) {
+        Step step = new Step.SetAside(name(), group.cluster());
+        plan.add(Task.of(name(), "set aside the replica of a superseded cluster on " + host, host, step));
+    }
+
+    private ReplicaFacts replica(NodeId host) {
+        return Objects.requireNonNull(group.replicas().get(host));
+    }
+}

@@ -1,0 +1,70 @@
+package io.raftkit.deployment;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * No group has a member on the dead hosts. A dead host that is also a target runs again with an empty disk, and gets
+ * its own replicas back.
+ *
+ * @param targets empty for all hosts
+ */
+public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements Goal {
+    public ReplaceHosts {
+        dead = dead.stream().distinct().sorted().toList();
+        targets = List.copyOf(targets);
+        if (dead.isEmpty()) {
+            throw new IllegalArgumentException("name at least one dead host");
+        }
+    }
+
+    @Override
+    public Set<NodeId> lost() {
+        Set<NodeId> lost = new TreeSet<>(dead);
+        targets.forEach(lost::remove);
+        return lost;
+    }
+
+    @Override
+    public void check(Survey survey) {
+        for (NodeId host : lost()) {
+            if (survey.hosts().containsKey(host)) {
+                throw new InvalidRequestException("host " + host + " answers, so it is not dead. To retire it, run"
+                        + " 'raftkit host drain " + host + "'. If it has lost its disk, add --to " + host);
+            } else if (!survey.silent().containsKey(host)) {
+                throw new InvalidRequestException("no host or group knows host " + host + ": it is replaced already,"
+                        + " or its id is wrong. See 'raftkit status'");
+            }
+        }
+        targets.forEach(host -> Slips.requireTarget(survey, host));
+    }
+
+    @Override
+    public Plan plan(Survey survey, List<Task> failed) {
+        Plan plan = new Plan();
+        Planner planner = new Planner(survey).onlyTo(targets).avoid(failed);
+        for (Relocation group : Relocation.all(survey, plan)) {
+            List<NodeId> gone =
+                    dead.stream().filter(host -> isGone(group, host)).toList();
+            if (gone.isEmpty() || group.isSuperseded() || !group.requireReady()) {
+                continue;
+            }
+            for (NodeId host : gone) {
+                if (targets.contains(host)) {
+                    group.move(host, Slips.answering(survey, host).endpoint());
+                } else {
+                    group.moveAway(host, planner, lost());
+                }
+            }
+            planner.checkZones(group.name(), group.voters(), plan);
+        }
+        return plan;
+    }
+
+    private boolean isGone(Relocation group, NodeId host) {
+        return group.isMember(host) && (!targets.contains(host) || !group.holdsMember(host) || group.isLearner(host));
+    }
+}

@@ -1,0 +1,229 @@
+package io.raftkit.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.error.UnreachableException;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Suffrage;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class JobTest {
+    private static final NodeId N1 = NodeId.of("n1");
+    private static final NodeId N2 = NodeId.of("n2");
+    private static final NodeId N4 = NodeId.of("n4");
+    private static final NodeId N5 = NodeId.of("n5");
+
+    /** On n1, n2 and n3. */
+    private static final GroupId FIRST = GroupId.of("g-0");
+
+    private static final Goal DRAIN = new DrainHost(N1, List.of());
+
+    private final FakeHosts hosts = new FakeHosts(new Random(1), "", "", "", "", "");
+
+    @BeforeEach
+    void createGroups() {
+        hosts.reach(new CreateGroups("g", 20, 3));
+        hosts.steps.clear();
+        hosts.lines.clear();
+        hosts.mostPending = 0;
+    }
+
+    private void fails(Goal goal, String... parts) {
+        assertThatThrownBy(() -> hosts.reach(goal))
+                .isInstanceOf(CompletionException.class)
+                .hasMessageContainingAll(parts);
+    }
+
+    private void answerMoves(Predicate<Step.Move> which, CompletableFuture<Void> answer) {
+        hosts.instead = step -> Optional.of(answer).filter(any -> step instanceof Step.Move move && which.test(move));
+    }
+
+    private void failMoves(Predicate<Step.Move> which) {
+        answerMoves(which, CompletableFuture.failedFuture(new UnreachableException("no progress")));
+    }
+
+    @Test
+    void fewReplicasMoveAtATimeAndEachIsReported() {
+        hosts.reach(DRAIN);
+
+        assertThat(hosts.mostPending).isEqualTo(4);
+        assertThat(hosts.lines).hasSize(13).last().asString().startsWith("[13/13] ");
+    }
+
+    @Test
+    void cancelledJobBeginsNoFurtherTask() {
+        hosts.start(DRAIN, 0).cancel(false);
+        hosts.proceed(1000);
+
+        assertThat(hosts.moves()).isEqualTo(3);
+    }
+
+    @Test
+    void groupThatHangsOrFailsDoesNotHoldUpTheOthers() {
+        CompletableFuture<Void> hanging = new CompletableFuture<>();
+        answerMoves(move -> move.group().equals(FIRST), hanging);
+        CompletableFuture<?> job = hosts.start(DRAIN, 1000);
+        assertThat(hosts.disk(N1)).containsOnlyKeys(FIRST);
+
+        hanging.completeExceptionally(new UnreachableException("no progress"));
+        hosts.proceed(1000);
+
+        assertThatThrownBy(() -> job.getNow(null)).hasMessageEndingWith("repeat it: group g-0: no progress");
+    }
+
+    @Test
+    void targetThatFailsIsAvoided() {
+        NodeId failing = hosts.add("");
+        failMoves(move -> move.target().id().equals(failing));
+
+        hosts.reach(DRAIN);
+
+        assertThat(hosts.disk(N1)).isEmpty();
+    }
+
+    @Test
+    void fillTakesAnotherGroupInPlaceOfOneThatFails() {
+        NodeId added = hosts.add("");
+        failMoves(move -> move.group().equals(FIRST));
+
+        hosts.reach(new FillHost(added));
+
+        assertThat(hosts.disk(added)).hasSize(10);
+    }
+
+    @Test
+    void successOfAStepCountsOnlyIfASurveyShowsIt() {
+        hosts.instead = step -> Optional.of(CompletableFuture.allOf());
+
+        fails(DRAIN, "the hosts do not show the result");
+    }
+
+    @Test
+    void wrongTokenEndsTheJobAtOnce() {
+        hosts.instead = step -> Optional.of(CompletableFuture.failedFuture(new SecurityException("wrong token")));
+
+        fails(DRAIN, "wrong token");
+        assertThat(hosts.lines).isEmpty();
+    }
+
+    @Test
+    void incompleteSurveyFailsTheJobAtItsEndAndAtItsStart() {
+        CompletableFuture<?> job = hosts.start(DRAIN, 1);
+        hosts.down.add(hosts.add(""));
+        hosts.proceed(1000);
+
+        assertThatThrownBy(() -> job.getNow(null)).hasMessageContaining("host n6 has not answered");
+        fails(new CreateGroups("h", 1, 3), "host n6 has not answered");
+        assertThat(new Job(hosts, DRAIN, hosts.down).run(line -> {})).isCompleted();
+    }
+
+    @Test
+    void creationSucceedsOnlyWhenAllGroupsServe() {
+        hosts.leaderless.add(GroupId.of("h-1"));
+
+        fails(new CreateGroups("h", 3, 3), "group h-1", "leader");
+    }
+
+    @Test
+    void halfCreatedGroupsKeepTheirMembersWhenAHostIsAdded() {
+        Goal goal = new CreateGroups("h", 10, 3);
+        hosts.interrupt(goal, 10);
+        hosts.add("");
+
+        hosts.reach(goal);
+
+        assertThat(hosts.groups).hasSize(30);
+    }
+
+    @Test
+    void interruptedMoveKeepsItsTarget() {
+        hosts.commit(
+                FIRST, hosts.configuration(FIRST).with(hosts.arrive(FIRST, N5).with(Suffrage.OBSERVER)));
+        hosts.add("");
+
+        hosts.reach(DRAIN);
+
+        assertThat(hosts.configuration(FIRST).voters()).contains(N5);
+    }
+
+    @Test
+    void groupsWithoutAMajorityAreNamedAfterTheOthersAreReplaced() {
+        hosts.down.addAll(List.of(N1, N2));
+
+        fails(new ReplaceHosts(List.of(N1, N2), List.of()), "groups g-0, ", "group recover");
+
+        assertThat(hosts.groups.values()).allMatch(group -> group.concerns(N1) == group.concerns(N2));
+    }
+
+    @Test
+    void cleaningWithoutALeaderDeletesNothing() {
+        hosts.down.add(N1);
+        hosts.reach(new ReplaceHosts(List.of(N1), List.of()));
+        hosts.down.clear();
+        hosts.leaderless.add(FIRST);
+
+        fails(new CleanHost(N1), "group g-0: it has no leader");
+
+        assertThat(hosts.disk(N1)).containsOnlyKeys(FIRST);
+    }
+
+    @Test
+    void replicaOfASupersededClusterIsSetAside() {
+        Configuration old = hosts.configuration(FIRST);
+        hosts.commit(FIRST, new Configuration(Lineage.recovered(old, 7), List.of(hosts.arrive(FIRST, N4))));
+
+        hosts.reach(new CleanHost(N4));
+        hosts.reach(new CleanHost(N1));
+
+        assertThat(hosts.steps).containsExactly(new Step.SetAside(FIRST, old.clusterId()));
+    }
+
+    @Test
+    void majorityInOneZoneIsReportedAndMendedByFillingAThirdZone() {
+        FakeHosts zoned = new FakeHosts(new Random(1), "a", "a", "b", "b");
+        Goal creation = new CreateGroups("g", 8, 3);
+        assertThat(zoned.reach(creation)).hasSize(2).allMatch(line -> line.contains("a majority is in zone"));
+
+        zoned.reach(new FillHost(zoned.add("c")));
+
+        assertThat(zoned.reach(creation)).isEmpty();
+    }
+
+    @Test
+    void lackOfRoomIsAFailure() {
+        NodeId small = hosts.add("");
+        hosts.capacities.put(small, 2);
+
+        fails(new FillHost(small), "n6 is full");
+        fails(new DrainHost(N1, List.of(small)), "no host can take the place of n1");
+        fails(new CreateGroups("h", 1, 5), "fewer than 5 hosts have room");
+    }
+
+    @Test
+    void slipsAreRefusedBeforeAnyChange() {
+        NodeId unknown = NodeId.of("n9");
+        hosts.drained.add(N5);
+
+        fails(new ReplaceHosts(List.of(N1), List.of()), "n1 answers", "--to n1");
+        fails(new ReplaceHosts(List.of(unknown), List.of()), "its id is wrong");
+        fails(new CleanHost(unknown), "n9 is unknown");
+        fails(DrainHost.undo(unknown), "n9 is unknown");
+        fails(new DrainHost(N1, List.of(unknown)), "n9 is unknown");
+        fails(new DrainHost(N1, List.of(N1)), "to itself");
+        fails(new FillHost(N5), "host undrain n5");
+        fails(new CreateGroups("h", 1, 5), "5 replicas need 5 hosts");
+        fails(new CreateGroups("g", 30, 2), "g-0 exists with 3 replicas");
+
+        assertThat(hosts.steps).isEmpty();
+    }
+}
