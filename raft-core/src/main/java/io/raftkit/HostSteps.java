@@ -5,11 +5,14 @@ import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.host.FirstMembers;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,14 +36,33 @@ final class HostSteps extends LocalHost {
     private ReplicaFacts facts(GroupId group) {
         Replica replica = replicas.running(group).orElse(null);
         if (replica == null) {
-            return new ReplicaFacts(group, Incarnation.UNKNOWN, null, "it is stored, but not started");
+            String cause = host.startFailure(group)
+                    .map(failure -> ": " + failure.getMessage())
+                    .orElse("");
+            return new ReplicaFacts(
+                    group,
+                    replicas.incarnation(group).orElse(Incarnation.UNKNOWN),
+                    null,
+                    "it is stored, but not started" + cause,
+                    host.storedCluster(group));
         }
+        NodeStatus status = replica.node().monitor().status();
         NodeHealth health = replica.node().monitor().health();
         return new ReplicaFacts(
                 group,
                 replica.node().incarnation(),
-                health.isLive() ? replica.node().monitor().status() : null,
-                health.reason());
+                health.isLive() ? status : null,
+                health.reason(),
+                status.configuration().clusterId());
+    }
+
+    @Override
+    public List<Endpoint> firstMembers(GroupId group) {
+        return replicas.running(group)
+                .map(Replica::first)
+                .filter(first -> first.joinAs() == null)
+                .map(FirstMembers::members)
+                .orElse(List.of());
     }
 
     @Override

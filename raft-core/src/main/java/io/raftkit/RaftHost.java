@@ -10,7 +10,9 @@ import io.raftkit.host.HostSettings;
 import io.raftkit.host.MissingReplicas;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
+import io.raftkit.host.StoredClusters;
 import io.raftkit.host.placement.Placement;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.DrainProgress;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -64,6 +66,7 @@ public final class RaftHost implements AutoCloseable {
     private final Placement placement;
     private final ClientPorts clientPorts;
     private final MissingReplicas missing;
+    private final StoredClusters clusters;
     private final HostSteps steps;
     private final List<RiskSource> riskSources = new CopyOnWriteArrayList<>();
 
@@ -79,6 +82,8 @@ public final class RaftHost implements AutoCloseable {
         replicas.shared().transport().listen(clientPorts);
         this.missing = new MissingReplicas(settings, replicas);
         replicas.observe(missing);
+        this.clusters = new StoredClusters(settings, ports, replicas.shared());
+        replicas.observe(clusters);
         replicas.shared().transport().listen(missing);
         riskSources.addAll(List.of(replicas.shared(), missing));
         Optional.ofNullable(ports.directory()).ifPresent(riskSources::add);
@@ -122,6 +127,9 @@ public final class RaftHost implements AutoCloseable {
                 LOG.warn("{} keeps the replica of group {}, but has not started it: {}", settings, group, e.toString());
                 LOG.debug("{} has not started group {}", settings, group, e);
             }
+            if (replicas.running(group).isEmpty()) {
+                clusters.read(group);
+            }
         }
         LOG.info(
                 "{} has started {} of {} stored groups",
@@ -136,6 +144,10 @@ public final class RaftHost implements AutoCloseable {
             throw new IllegalStateException("its application sets up no state machine in RaftHostBuilder.groups(..)");
         }
         return builder.plan();
+    }
+
+    ClusterId storedCluster(GroupId group) {
+        return clusters.of(group);
     }
 
     RaftNode start(GroupPlan plan) {

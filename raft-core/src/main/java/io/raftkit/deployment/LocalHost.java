@@ -1,5 +1,8 @@
 package io.raftkit.deployment;
 
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -22,6 +25,9 @@ public abstract class LocalHost {
 
     /** Wakes no quiet group. */
     public abstract HostFacts facts();
+
+    /** The members with which a running replica was told to begin a group; none if it joins one. */
+    public abstract List<Endpoint> firstMembers(GroupId group);
 
     /** Does not block. */
     public abstract CompletableFuture<Void> run(Step step);

@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicaFacts(
         GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
+    /** With this, the facts of 10,000 failed replicas fit into a frame. */
+    private static final int MAX_PROBLEM_CHARACTERS = 400;
+
+    public ReplicaFacts {
+        problem = problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARACTERS));
+    }
+
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
         this(
                 group,

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -43,7 +44,7 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
                 .toList();
     }
 
-    /** Sorted by name. A replica that knows no cluster counts for the only one of its name. */
+    /** Sorted by name. A replica without a cluster counts for the only one of its name, or the only one to name it. */
     public List<SurveyedGroup> groups() {
         SortedMap<GroupId, Map<ClusterId, SortedMap<NodeId, ReplicaFacts>>> byName = new TreeMap<>();
         hosts.forEach((id, host) -> host.replicas()
@@ -52,15 +53,28 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
                         .put(id, replica)));
         List<SurveyedGroup> groups = new ArrayList<>();
         byName.forEach((name, clusters) -> {
-            SortedMap<NodeId, ReplicaFacts> unknown = clusters.size() == 2 ? clusters.remove(ClusterId.NONE) : null;
-            clusters.forEach((cluster, replicas) -> {
-                if (unknown != null) {
-                    replicas.putAll(unknown);
-                }
-                groups.add(new SurveyedGroup(name, cluster, replicas));
-            });
+            SortedMap<NodeId, ReplicaFacts> unknown =
+                    Objects.requireNonNullElseGet(clusters.remove(ClusterId.NONE), TreeMap::new);
+            List<SurveyedGroup> known = clusters.entrySet().stream()
+                    .map(each -> new SurveyedGroup(name, each.getKey(), each.getValue()))
+                    .toList();
+            unknown.entrySet().removeIf(each -> assign(each.getKey(), each.getValue(), known));
+            groups.addAll(known);
+            if (!unknown.isEmpty()) {
+                groups.add(new SurveyedGroup(name, ClusterId.NONE, unknown));
+            }
         });
         return groups;
+    }
+
+    private static boolean assign(NodeId host, ReplicaFacts replica, List<SurveyedGroup> clusters) {
+        List<SurveyedGroup> owners = clusters.stream()
+                .filter(group -> clusters.size() == 1 || group.configuration().concerns(host))
+                .toList();
+        if (owners.size() == 1) {
+            owners.get(0).replicas().put(host, replica);
+        }
+        return owners.size() == 1;
     }
 
     /** Why groups may be missing, apart from those that are only on the hosts that are known to be lost. */

@@ -2,6 +2,7 @@ package io.raftkit.deployment;
 
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -29,8 +30,9 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
     /** As the leader knows it, otherwise the latest of any replica; without members if none knows one. */
     public Configuration configuration() {
         return statuses()
-                .max(Comparator.comparingLong((NodeStatus each) -> each.isLeader() ? each.term() : 0)
-                        .thenComparingLong(NodeStatus::configurationIndex))
+                .max(Comparator.comparingLong((NodeStatus each) -> each.isLeader() ? each.term() : -1)
+                        .thenComparingLong(NodeStatus::configurationIndex)
+                        .thenComparing(each -> !each.configuration().members().isEmpty()))
                 .map(NodeStatus::configuration)
                 .orElseGet(() -> new Configuration(cluster, List.of()));
     }
@@ -43,6 +45,28 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
     /** Whether one of these groups has taken the place of this one, which may still have a leader. */
     public boolean isSupersededAmong(List<SurveyedGroup> groups) {
         return groups.stream().anyMatch(other -> other.supersedes(this));
+    }
+
+    /** The sorted members of the {@link #configuration}. */
+    public List<NodeId> members() {
+        return configuration().endpoints().stream().map(Endpoint::id).sorted().toList();
+    }
+
+    /** The {@link #leader}, or else the one that a replica follows, whose host has not answered. */
+    public Optional<NodeId> knownLeader() {
+        return leader().or(() ->
+                statuses().map(NodeStatus::leader).filter(Objects::nonNull).findFirst());
+    }
+
+    /** The hosts with a replica, those first that most likely can serve. */
+    public List<NodeId> hosts() {
+        NodeId leader = leader().orElse(null);
+        return replicas.keySet().stream()
+                .sorted(Comparator.comparing((NodeId id) -> !id.equals(leader))
+                        .thenComparing(id -> !Objects.requireNonNull(replicas.get(id))
+                                .problem()
+                                .isEmpty()))
+                .toList();
     }
 
     private Stream<NodeStatus> statuses() {

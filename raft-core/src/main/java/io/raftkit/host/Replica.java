@@ -4,4 +4,4 @@ import io.raftkit.model.GroupId;
 import io.raftkit.runtime.NodeRuntime;
 
 /** A replica whose node was started. */
-public record Replica(GroupId group, NodeRuntime node) {}
+public record Replica(GroupId group, NodeRuntime node, FirstMembers first) {}

@@ -256,7 +256,7 @@ public final class Replicas implements AutoCloseable {
         ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, ownStores, plan, incarnation);
         FirstMembers first = opener.prepare(isRequested);
         NodeRuntime node = opener.start(first, isNew, () -> closed(group));
-        Replica replica = new Replica(group, node);
+        Replica replica = new Replica(group, node, first);
         synchronized (running) {
             running.put(group, replica);
             observers.forEach(observer -> observer.started(replica));
@@ -318,7 +318,7 @@ public final class Replicas implements AutoCloseable {
         }
     }
 
-    private synchronized Optional<Incarnation> incarnation(GroupId group) {
+    public synchronized Optional<Incarnation> incarnation(GroupId group) {
         return Optional.ofNullable(stored.get(group));
     }
 

@@ -2,6 +2,7 @@ package io.raftkit.cli.backup;
 
 import io.raftkit.cli.cluster.Cluster;
 import io.raftkit.cli.cluster.ClusterAccess;
+import io.raftkit.cli.cluster.LostHosts;
 import io.raftkit.model.Snapshot;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
@@ -37,6 +38,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Mixin
     private Cluster cluster = new Cluster();
 
+    @Mixin
+    private LostHosts lost = new LostHosts();
+
     @Option(
             names = "--all-groups",
             description = "Save each group of the hosts as NAME.raft. Each is of its own moment, not all of the same.")
@@ -45,7 +49,7 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (isOfAllGroups) {
-            return GroupBackups.save(cluster, file);
+            return GroupBackups.save(cluster, lost, file);
         }
         SnapshotWork.requireNew(file);
         try (ClusterAccess servers = cluster.connect();

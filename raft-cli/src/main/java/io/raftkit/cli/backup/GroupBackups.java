@@ -3,6 +3,8 @@ package io.raftkit.cli.backup;
 import io.raftkit.cli.cluster.Cluster;
 import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
+import io.raftkit.cli.cluster.LostHosts;
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.error.RaftException;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.snapshot.SnapshotArchive;
@@ -26,21 +28,22 @@ final class GroupBackups {
     private GroupBackups() {}
 
     /** Returns the exit code, or fails with the groups that were not saved. */
-    static int save(Cluster cluster, Path directory) throws IOException {
+    static int save(Cluster cluster, LostHosts lost, Path directory) throws IOException {
         if (cluster.hasGroup()) {
             throw new IOException("name either --group or --all-groups");
         }
         requireEmpty(directory);
         try (HostsAccess hosts = cluster.hosts()) {
-            Deployment deployment = new Deployment(hosts.reports());
+            Deployment deployment = new Deployment(hosts.survey());
             DurableFiles.createDirectories(directory);
             int total = deployment.groups().size();
             List<String> failures = new ArrayList<>();
             long bytes = 0;
             int tried = 0;
-            for (Deployment.Group group : deployment.groups()) {
+            for (SurveyedGroup group : deployment.groups()) {
                 Path file = directory.resolve(group.name() + SUFFIX);
-                try (SnapshotStream backup = hosts.backup(group.name(), group.hosts())) {
+                try (SnapshotStream backup = hosts.backup(
+                        group.name(), deployment.group(group.name()).hosts())) {
                     bytes += SnapshotWork.withProgress(
                                     backup.snapshot(), progress -> SnapshotArchive.save(backup, file, progress))
                             .sizeBytes();
@@ -58,6 +61,7 @@ final class GroupBackups {
                         + String.join("; ", failures.subList(0, Math.min(failures.size(), MAX_REASONS)))
                         + (failures.size() > MAX_REASONS ? "; and more" : ""));
             }
+            lost.requireComplete(deployment.survey(), total + " groups are saved in " + directory);
             cluster.done(saved + ", " + bytes + " bytes of state"
                     + deployment.note().map(note -> ". " + note).orElse(""));
         }

@@ -4,6 +4,7 @@ import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.Joining;
 import io.raftkit.cli.cluster.ServerOptions;
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.setup.ErrorText;
@@ -74,7 +75,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
         Map<GroupId, Path> files = files();
         try (HostsAccess hosts = servers.hosts()) {
             List<String> incomplete = new ArrayList<>();
-            List<Plan> plans = plans(files, new Deployment(hosts.reports()), incomplete);
+            List<Plan> plans = plans(files, new Deployment(hosts.survey()), incomplete);
             for (int done = 0; done < plans.size(); done += GROUPS_AT_A_TIME) {
                 if (done > 0) {
                     servers.progress(done + " of " + plans.size() + " groups are restored");
@@ -170,7 +171,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
     }
 
     /** An interruption may leave a group without data or with too few members, which must not pass as restored. */
-    private static Optional<String> incompleteness(Deployment.Group group, List<NodeId> planned) {
+    private static Optional<String> incompleteness(SurveyedGroup group, List<NodeId> planned) {
         if (group.members().isEmpty()) {
             return Optional.of("group " + group.name() + " is empty or does not run: remove it, or start it");
         }

@@ -4,20 +4,19 @@ import static io.raftkit.cli.cluster.ClientAccess.get;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.raftkit.client.HostReport;
 import io.raftkit.client.RaftClient;
 import io.raftkit.client.RemoteHosts;
-import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.HostOperations;
 import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.WholeGroups;
+import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.Survey;
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.Risk;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -31,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Accesses hosts of groups through their client ports. */
 final class ClientHosts implements HostsAccess {
@@ -38,7 +39,7 @@ final class ClientHosts implements HostsAccess {
 
     private final RaftClient client;
     private final List<Endpoint> listed;
-    private List<HostReport> reports = List.of();
+    private @Nullable Survey last;
 
     ClientHosts(RaftClient client, List<Endpoint> listed) {
         this.client = client;
@@ -57,49 +58,28 @@ final class ClientHosts implements HostsAccess {
 
     @Override
     public Survey survey() throws IOException {
-        return get(forJobs().survey());
+        Survey survey = get(forJobs().survey());
+        last = survey;
+        return survey;
     }
 
-    @Override
-    public List<HostReport> reports() throws IOException {
-        reports = get(client.hosts().reports());
-        return reports;
-    }
-
-    @Override
-    public Optional<String> version(NodeId host) {
-        return client.hosts()
-                .version(host)
-                .exceptionally(failure -> Optional.empty())
-                .join();
-    }
-
-    @Override
-    public List<Risk> risks(NodeId host) {
-        return client.hosts()
-                .risks(host)
-                .exceptionally(failure -> List.of(new Risk(
-                        Risk.Kind.OTHER,
-                        "its risks are not known: " + FailureCode.cause(failure).getMessage())))
-                .join();
-    }
-
-    private List<HostReport> known() throws IOException {
-        return reports.isEmpty() ? reports() : reports;
+    private Survey known() throws IOException {
+        return last == null ? survey() : last;
     }
 
     /** The host with its address for other hosts, if it answers. */
     private Endpoint running(NodeId id) throws IOException {
-        for (HostReport report : known()) {
-            if (report.host().equals(id)) {
-                if (!report.problem().isEmpty()) {
-                    throw new IOException("host " + id + " does not answer: " + report.problem());
-                }
-                return new Endpoint(id, report.address());
-            }
+        Survey survey = known();
+        HostFacts host = survey.hosts().get(id);
+        if (host == null) {
+            throw new IOException(
+                    survey.silent().containsKey(id)
+                            ? "host " + id + " does not answer: "
+                                    + survey.silent().get(id)
+                            : "host " + id + " is not known: add its client port to --client. Known are "
+                                    + Deployment.names(survey.hosts().keySet()));
         }
-        throw new IOException("host " + id + " is not known: add its client port to --client. Known are "
-                + Deployment.names(known().stream().map(HostReport::host).toList()));
+        return host.endpoint();
     }
 
     private List<Endpoint> resolve(List<String> hosts) throws IOException {
@@ -114,7 +94,7 @@ final class ClientHosts implements HostsAccess {
     }
 
     @Override
-    public void confirmVersion(Deployment.Group group, int version) throws IOException {
+    public void confirmVersion(SurveyedGroup group, int version) throws IOException {
         get(client.group(group.name()).administration().confirmVersion(version));
     }
 
@@ -132,16 +112,16 @@ final class ClientHosts implements HostsAccess {
         }
         Deployment deployment = new Deployment(known());
         NodeId home =
-                deployment.find(group).map(Deployment.Group::hosts).orElse(ids).get(0);
-        get(completedFuture(new WholeGroups(home, new Reported(deployment, client.hosts())))
+                deployment.find(group).map(SurveyedGroup::hosts).orElse(ids).get(0);
+        get(completedFuture(new WholeGroups(home, new Reported(known(), client.hosts())))
                 .thenCompose(groups -> groups.create(group, members)));
     }
 
     /** The hosts that have answered this command. */
-    private record Reported(Deployment deployment, RemoteHosts hosts) implements WholeGroups.Hosts {
+    private record Reported(Survey survey, RemoteHosts hosts) implements WholeGroups.Hosts {
         @Override
         public Set<NodeId> known() {
-            return Set.copyOf(deployment.answering());
+            return survey.hosts().keySet();
         }
 
         @Override
@@ -151,9 +131,10 @@ final class ClientHosts implements HostsAccess {
 
         @Override
         public CompletableFuture<List<NodeId>> members(NodeId host, GroupId group) {
-            return deployment
-                    .find(group)
-                    .map(found -> found.replicas().get(host))
+            return Stream.ofNullable(survey.hosts().get(host))
+                    .flatMap(facts -> facts.replicas().stream())
+                    .filter(replica -> replica.group().equals(group))
+                    .findAny()
                     .map(replica -> completedFuture(replica.members()))
                     .orElseGet(() -> failedFuture(HostOperations.noGroup(host, group)));
         }
@@ -181,9 +162,8 @@ final class ClientHosts implements HostsAccess {
     }
 
     @Override
-    public void remove(Deployment.Group group) throws IOException {
-        WholeGroups groups =
-                new WholeGroups(group.hosts().get(0), new Reported(new Deployment(known()), client.hosts()));
+    public void remove(SurveyedGroup group) throws IOException {
+        WholeGroups groups = new WholeGroups(group.hosts().get(0), new Reported(known(), client.hosts()));
         get(groups.remove(group.name(), group.hosts()));
     }
 
@@ -212,10 +192,8 @@ final class ClientHosts implements HostsAccess {
         CompletableFuture<Void> drain =
                 client.hosts().drain(running(host).id(), resolve(targets.isEmpty() ? others : targets));
         while (!endsSoon(drain)) {
-            reports().stream()
-                    .filter(report ->
-                            report.host().equals(host) && report.problem().isEmpty())
-                    .forEach(report -> left.accept(report.replicas().size()));
+            Optional.ofNullable(survey().hosts().get(host))
+                    .ifPresent(facts -> left.accept(facts.replicas().size()));
         }
         get(drain);
     }

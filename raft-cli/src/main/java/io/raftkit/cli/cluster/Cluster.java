@@ -31,11 +31,28 @@ public final class Cluster extends ServerOptions {
 
     /** Connects to the cluster that the options select. */
     public ClusterAccess connect() throws IOException {
-        return clientPorts().isEmpty() ? http() : new ClientAccess(client(), clientPorts(), group);
+        return clientPorts().isEmpty() ? http() : new ClientAccess(clientOfGroup(), clientPorts(), group);
+    }
+
+    /** A {@link #client}, unless several clusters have the name of the group. */
+    RaftClient clientOfGroup() throws IOException {
+        requireOneGroup();
+        return client();
+    }
+
+    private void requireOneGroup() throws IOException {
+        if (group != null) {
+            try (HostsAccess hosts = hosts()) {
+                if (hosts.loneNodes().isEmpty()) {
+                    new Deployment(hosts.survey()).requireUnique(group);
+                }
+            }
+        }
     }
 
     /** The HTTP server that the options select; for a group, one that has a replica. */
     HttpAccess http() throws IOException {
+        requireOneGroup();
         return group == null ? server() : new HttpHosts(server()).find(group);
     }
 

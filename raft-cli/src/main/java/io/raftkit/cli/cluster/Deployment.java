@@ -1,143 +1,122 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.client.HostReport;
-import io.raftkit.client.HostReport.Replica;
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.Survey;
+import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
-/** The groups of all hosts, put together from their reports. */
+/** Looks up the groups of a survey by name, and puts their problems into words. */
 public final class Deployment {
-    /** The problem of a host that others are connected to, but that this command cannot reach. */
-    static final String NOT_ASKED = "not asked: its HTTP address is not known; use --client";
+    private final Survey survey;
+    private final List<SurveyedGroup> groups;
+    private final Map<GroupId, List<SurveyedGroup>> byName;
 
-    /**
-     * One group.
-     *
-     * @param replicas those of the hosts that have answered
-     * @param members as the leader knows them, otherwise as any replica does
-     * @param leader null if no replica knows one
-     */
-    public record Group(
-            GroupId name,
-            Map<NodeId, Replica> replicas,
-            List<NodeId> members,
-            @Nullable NodeId leader) {
-        /** The hosts with a replica, those first that most likely can serve. */
-        public List<NodeId> hosts() {
-            return replicas.keySet().stream()
-                    .sorted(Comparator.comparing((NodeId id) -> !id.equals(leader))
-                            .thenComparing(id -> !Objects.requireNonNull(replicas.get(id))
-                                    .problem()
-                                    .isEmpty()))
-                    .toList();
-        }
+    public Deployment(Survey survey) {
+        this.survey = survey;
+        this.groups = survey.groups();
+        this.byName = groups.stream().collect(Collectors.groupingBy(SurveyedGroup::name));
     }
 
-    private final Map<NodeId, HostReport> hosts = new TreeMap<>();
-    private final Map<GroupId, Group> groups = new TreeMap<>();
-
-    public Deployment(List<HostReport> reports) {
-        Map<GroupId, Map<NodeId, Replica>> replicas = new HashMap<>();
-        for (HostReport report : reports) {
-            hosts.put(report.host(), report);
-            report.replicas()
-                    .forEach(replica -> replicas.computeIfAbsent(replica.group(), name -> new TreeMap<>())
-                            .put(report.host(), replica));
-        }
-        replicas.forEach((name, its) -> groups.put(name, group(name, its)));
-        groups.values().stream()
-                .flatMap(group -> group.members().stream())
-                .forEach(id -> hosts.computeIfAbsent(
-                        id, missing -> new HostReport(id, "", List.of(), "no host knows its address for clients")));
+    public Survey survey() {
+        return survey;
     }
 
-    private static Group group(GroupId name, Map<NodeId, Replica> replicas) {
-        Replica best = replicas.values().stream()
-                .min(Comparator.comparing((Replica each) -> each.role() != ServerRole.LEADER)
-                        .thenComparing(each -> !each.problem().isEmpty())
-                        .thenComparing(each -> each.members().isEmpty()))
-                .orElseThrow();
-        return new Group(name, replicas, best.members().stream().sorted().toList(), best.leader());
+    /** All clusters, sorted by name. Call {@link #requireUnique} before a request that has only the name. */
+    public List<SurveyedGroup> groups() {
+        return groups;
     }
 
-    /** All hosts by id, including members that have not answered. */
-    Collection<HostReport> hosts() {
-        return hosts.values();
+    /** The group of this name, if a host has reported it. Fails if there are several. */
+    public Optional<SurveyedGroup> find(GroupId name) throws IOException {
+        requireUnique(name);
+        return named(name).stream().findAny();
     }
 
-    /** All groups by name. */
-    public Collection<Group> groups() {
-        return groups.values();
-    }
-
-    /** The group of this name, if a host has reported it. */
-    public Optional<Group> find(GroupId name) {
-        return Optional.ofNullable(groups.get(name));
-    }
-
-    /** The group of this name, or an error that says which hosts were asked. */
-    Group group(GroupId name) throws IOException {
+    /** The only group of this name, or an error that says which hosts were asked. */
+    public SurveyedGroup group(GroupId name) throws IOException {
         return find(name)
                 .orElseThrow(() -> new IOException("there is no group " + name + " on " + names(answering())
                         + note().map(text -> ". " + text).orElse("")));
     }
 
+    /** The group of this name that has a replica on the host, or else the only one. */
+    SurveyedGroup group(GroupId name, NodeId host) throws IOException {
+        Optional<SurveyedGroup> own = named(name).stream()
+                .filter(group -> group.replicas().containsKey(host))
+                .findAny();
+        return own.isPresent() ? own.get() : group(name);
+    }
+
+    private List<SurveyedGroup> named(GroupId name) {
+        return byName.getOrDefault(name, List.of());
+    }
+
+    /** Fails if several clusters have this name. */
+    public void requireUnique(GroupId name) throws IOException {
+        Optional<String> ambiguity = ambiguity(name);
+        if (ambiguity.isPresent()) {
+            throw new IOException(ambiguity.get());
+        }
+    }
+
+    private Optional<String> ambiguity(GroupId name) {
+        List<SurveyedGroup> all = named(name);
+        if (all.size() < 2) {
+            return all.stream().findAny().flatMap(MixedClusters::in);
+        }
+        String clusters = all.stream()
+                .map(group -> (group.cluster().equals(ClusterId.NONE) ? "an unknown one" : group.cluster()) + " on "
+                        + names(group.replicas().keySet()) + (group.isSupersededAmong(all) ? " (superseded)" : ""))
+                .collect(Collectors.joining("; "));
+        String remedy = all.stream().anyMatch(group -> group.isSupersededAmong(all))
+                ? "Set the superseded replicas aside with 'raftkit host clean HOST'"
+                : "Keep one, and delete each other replica with 'raftkit group remove " + name + " --host HOST'";
+        return Optional.of("different clusters have the name " + name + ": " + clusters + ". " + remedy);
+    }
+
     /** The hosts that have answered. */
     public List<NodeId> answering() {
-        return hosts.values().stream()
-                .filter(host -> host.problem().isEmpty())
-                .map(HostReport::host)
-                .toList();
+        return List.copyOf(survey.hosts().keySet());
     }
 
     /** A sentence about the hosts that have not answered, if there are any. */
     public Optional<String> note() {
-        List<NodeId> silent = new ArrayList<>(hosts.keySet());
-        silent.removeAll(answering());
-        return silent.isEmpty()
+        return survey.silent().isEmpty()
                 ? Optional.empty()
-                : Optional.of("Groups that are only on " + names(silent) + " are not included: see 'raftkit status'");
+                : Optional.of("Groups that are only on " + names(survey.silent().keySet())
+                        + " are not included: see 'raftkit status'");
     }
 
     /** The groups that have this host as a member, while it has no replica of them, or one that has no data yet. */
-    List<Group> lacking(NodeId host) {
-        return groups.values().stream()
+    List<SurveyedGroup> lacking(NodeId host) {
+        return groups.stream()
                 .filter(group -> group.members().contains(host))
                 .filter(group -> {
-                    Replica replica = group.replicas().get(host);
-                    return replica == null || replica.role() == ServerRole.NEWCOMER;
+                    ReplicaFacts replica = group.replicas().get(host);
+                    return replica == null || replica.is(ServerRole.NEWCOMER);
                 })
                 .toList();
     }
 
-    /** The members of a group that have not answered, although they were asked. */
-    List<NodeId> down(Group group) {
-        return group.members().stream()
-                .filter(id -> isDown(Objects.requireNonNull(hosts.get(id))))
-                .toList();
-    }
-
-    static boolean isDown(HostReport host) {
-        return !host.problem().isEmpty() && !host.problem().equals(NOT_ASKED);
+    /** The members of a group that have not answered. */
+    List<NodeId> down(SurveyedGroup group) {
+        return group.members().stream().filter(survey.silent()::containsKey).toList();
     }
 
     /** What is wrong with a group on the hosts that have answered: the first problem, and how many follow. */
-    String problem(Group group) {
+    String problem(SurveyedGroup group) {
         List<String> problems = new ArrayList<>();
-        MixedClusters.in(group).ifPresent(problems::add);
+        ambiguity(group.name()).ifPresent(problems::add);
         group.replicas().forEach((id, replica) -> {
             if (!replica.problem().isEmpty()) {
                 problems.add(
@@ -145,13 +124,12 @@ public final class Deployment {
             }
         });
         for (NodeId member : group.members()) {
-            if (Objects.requireNonNull(hosts.get(member)).problem().isEmpty()
-                    && !group.replicas().containsKey(member)) {
+            if (survey.hosts().containsKey(member) && !group.replicas().containsKey(member)) {
                 problems.add(member + " is a member, but has no replica: run 'raftkit group repair " + member + "'");
             }
         }
         if (problems.isEmpty()) {
-            return group.leader() == null ? "it has no leader" : "";
+            return group.knownLeader().isEmpty() ? "it has no leader" : "";
         }
         return problems.get(0) + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : "");
     }

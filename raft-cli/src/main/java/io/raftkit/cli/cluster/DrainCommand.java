@@ -47,7 +47,7 @@ public final class DrainCommand implements Callable<Integer> {
                     source,
                     targets,
                     left -> servers.progress(HostsSummary.count(left, "replica") + " left on " + host));
-            int lacking = new Deployment(hosts.reports()).lacking(source).size();
+            int lacking = new Deployment(hosts.survey()).lacking(source).size();
             if (lacking > 0) {
                 throw new IOException("host " + host + " has no replicas, but is still a member of "
                         + HostsSummary.count(lacking, "group") + ": run 'raftkit group repair " + host

@@ -1,12 +1,14 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.cli.cluster.Deployment.Group;
-import io.raftkit.client.HostReport.Replica;
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,6 +44,7 @@ public final class GroupCommand {
             footer = {"", "Example: raftkit group list orders- --trouble"})
     int list(
             @Mixin ServerOptions of,
+            @Mixin LostHosts lost,
             @Option(names = "--trouble", description = "Only groups with a problem.") boolean isOnlyTrouble,
             @Parameters(defaultValue = "", paramLabel = "PREFIX", description = "Only groups that begin with this.")
                     String prefix)
@@ -49,14 +52,14 @@ public final class GroupCommand {
         Deployment deployment;
         List<String> risks;
         try (HostsAccess hosts = of.hosts()) {
-            deployment = new Deployment(hosts.reports());
-            risks = deployment.answering().stream()
+            deployment = new Deployment(hosts.survey());
+            risks = deployment.survey().hosts().values().stream()
                     .filter(host -> isOnlyTrouble)
-                    .map(host -> RiskSummary.problem("", hosts.risks(host)))
+                    .map(host -> RiskSummary.problem("", host.context().risks()))
                     .filter(line -> !line.isEmpty())
                     .toList();
         }
-        List<Group> groups = deployment.groups().stream()
+        List<SurveyedGroup> groups = deployment.groups().stream()
                 .filter(group -> group.name().value().startsWith(prefix))
                 .filter(group -> !isOnlyTrouble
                         || !HostsSummary.problem(deployment, group).isEmpty())
@@ -64,7 +67,7 @@ public final class GroupCommand {
         of.print(HostsSummary.json(deployment, groups), HostsSummary.table(deployment, groups));
         risks.forEach(of::progress);
         deployment.note().ifPresent(of::progress);
-        return 0;
+        return lost.check(deployment.survey(), of) ? 0 : 1;
     }
 
     @Command(
@@ -99,10 +102,10 @@ public final class GroupCommand {
             @Parameters(paramLabel = "HOST", description = "The id of the host.") NodeId host)
             throws IOException, InterruptedException {
         try (HostsAccess hosts = on.hosts()) {
-            Group group = new Deployment(hosts.reports()).group(name);
+            SurveyedGroup group = new Deployment(hosts.survey()).group(name);
             List<NodeId> known = others(group, host);
             boolean isMember = group.members().contains(host);
-            Replica old = group.replicas().get(host);
+            ReplicaFacts old = group.replicas().get(host);
             if (!isMember && old != null && !old.members().isEmpty()) {
                 throw new IOException("host " + host + " has an old replica of group " + name + ", and is no member:"
                         + " delete that first with 'raftkit group remove " + name + " --host " + host + "'");
@@ -117,7 +120,7 @@ public final class GroupCommand {
         return 0;
     }
 
-    private static List<NodeId> others(Group group, NodeId host) throws IOException {
+    private static List<NodeId> others(SurveyedGroup group, NodeId host) throws IOException {
         List<NodeId> known =
                 group.hosts().stream().filter(id -> !id.equals(host)).toList();
         if (known.isEmpty()) {
@@ -135,34 +138,61 @@ public final class GroupCommand {
             },
             footer = {"", "Example: raftkit group repair n3"})
     int repair(
-            @Mixin ServerOptions on, @Parameters(paramLabel = "HOST", description = "The id of the host.") NodeId host)
+            @Mixin ServerOptions on,
+            @Mixin LostHosts lost,
+            @Parameters(paramLabel = "HOST", description = "The id of the host.") NodeId host)
             throws IOException, InterruptedException {
         try (HostsAccess hosts = on.hosts()) {
-            Deployment deployment = new Deployment(hosts.reports());
+            Deployment deployment = new Deployment(hosts.survey());
             if (!deployment.answering().contains(host)) {
                 throw new IOException("host " + host + " does not answer: start it, or see 'raftkit status'");
             }
-            List<Group> lacking = deployment.lacking(host);
-            List<Group> led =
-                    lacking.stream().filter(group -> group.leader() != null).toList();
+            List<SurveyedGroup> lacking = deployment.lacking(host);
+            List<SurveyedGroup> led = lacking.stream()
+                    .filter(group -> group.knownLeader().isPresent())
+                    .toList();
+            for (SurveyedGroup group : lacking) {
+                deployment.requireUnique(group.name());
+            }
             rejoin(hosts, led, host, on);
             String done = "host " + host + " has rejoined " + HostsSummary.count(led.size(), "group");
             if (led.size() < lacking.size()) {
                 throw new IOException(done + ", but not " + (lacking.size() - led.size())
                         + " without a leader: see 'raftkit group list --trouble'");
             }
+            lost.requireComplete(deployment.survey(), done);
+            requireFound(deployment, host, done);
             on.done(done + deployment.note().map(note -> ". " + note).orElse(""));
         }
         return 0;
     }
 
-    private static void rejoin(HostsAccess hosts, List<Group> groups, NodeId host, ServerOptions on)
+    /** A host without a cluster file may not know the hosts whose leaders miss it. */
+    private static void requireFound(Deployment deployment, NodeId host, String done) throws IOException {
+        for (GroupId name : Objects.requireNonNull(deployment.survey().hosts().get(host))
+                .context()
+                .missing()) {
+            if (deployment.find(name).isEmpty()) {
+                throw new IOException(done + ", but it also lacks group " + name
+                        + ", whose hosts were not found: name their client ports with --client");
+            }
+        }
+    }
+
+    /** False if the members come from a host before 0.4.0, which does not tell who votes. */
+    private static boolean isKnownVoter(SurveyedGroup group, NodeId host) {
+        return !group.configuration().clusterId().equals(ClusterId.NONE)
+                && group.configuration().isVoter(host);
+    }
+
+    private static void rejoin(HostsAccess hosts, List<SurveyedGroup> groups, NodeId host, ServerOptions on)
             throws IOException, InterruptedException {
         Map<GroupId, NodeId> voting = new TreeMap<>();
         int joined = 0;
-        for (Group group : groups) {
+        for (SurveyedGroup group : groups) {
             List<NodeId> known = others(group, host);
-            if (hosts.voters(group.name(), known.get(0)).contains(host)) {
+            if (isKnownVoter(group, host)
+                    || hosts.voters(group.name(), known.get(0)).contains(host)) {
                 voting.put(group.name(), known.get(0));
             }
             hosts.join(group.name(), host, known);
@@ -170,9 +200,12 @@ public final class GroupCommand {
                 on.progress(joined + " of " + groups.size() + " replicas are created");
             }
         }
-        Joining.awaitReplicas(hosts, groups.stream().map(Group::name).toList(), host, on::progress);
+        Deployment after = Joining.awaitReplicas(
+                hosts, groups.stream().map(SurveyedGroup::name).toList(), host, on::progress);
         for (Map.Entry<GroupId, NodeId> each : voting.entrySet()) {
-            Joining.await(hosts, each.getKey(), each.getValue(), List.of(host), on::progress);
+            if (!isKnownVoter(after.group(each.getKey(), host), host)) {
+                Joining.await(hosts, each.getKey(), each.getValue(), List.of(host), on::progress);
+            }
         }
     }
 
@@ -209,7 +242,7 @@ public final class GroupCommand {
                     String to)
             throws IOException {
         try (HostsAccess hosts = on.hosts()) {
-            Group group = new Deployment(hosts.reports()).group(name);
+            SurveyedGroup group = new Deployment(hosts.survey()).group(name, from);
             if (!group.members().contains(from) && !group.replicas().containsKey(from)) {
                 throw new IOException("host " + from + " has no replica of group " + name + ", whose members are "
                         + Deployment.names(group.members()));
@@ -234,8 +267,8 @@ public final class GroupCommand {
                     boolean isConfirmed)
             throws IOException {
         try (HostsAccess hosts = on.hosts()) {
-            Deployment deployment = new Deployment(hosts.reports());
-            Group group = deployment.group(name);
+            Deployment deployment = new Deployment(hosts.survey());
+            SurveyedGroup group = only == null ? deployment.group(name) : deployment.group(name, only);
             List<NodeId> down = deployment.down(group);
             if (only == null && !down.isEmpty()) {
                 throw new IOException(
@@ -258,7 +291,7 @@ public final class GroupCommand {
         return 0;
     }
 
-    private static String staysMember(Group group, NodeId host) {
+    private static String staysMember(SurveyedGroup group, NodeId host) {
         long left = group.members().stream()
                 .filter(id -> !id.equals(host) && group.replicas().containsKey(id))
                 .count();

@@ -1,11 +1,10 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.client.HostReport;
 import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.Survey;
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.Risk;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,20 +27,11 @@ public interface HostsAccess extends AutoCloseable {
     /** Asks each host that is known, directly or through others. */
     Survey survey() throws IOException;
 
-    /** The report of each host that is known, directly or through others. */
-    List<HostReport> reports() throws IOException;
-
-    /** The version of RaftKit on a host that has answered in {@link #reports}; empty if it names none. */
-    Optional<String> version(NodeId host);
-
-    /** The risks of such a host. */
-    List<Risk> risks(NodeId host);
-
     /** Opens a backup of a group, preferably at the first of these hosts. */
     SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException;
 
-    /** Like {@link ClusterAccess#confirmVersion}, for a group of the {@link #reports}. From any thread. */
-    void confirmVersion(Deployment.Group group, int version) throws IOException;
+    /** Like {@link ClusterAccess#confirmVersion}, for a group of the {@link #survey}. From any thread. */
+    void confirmVersion(SurveyedGroup group, int version) throws IOException;
 
     /** Creates a group on all its members. */
     void create(GroupId group, List<String> members) throws IOException;
@@ -52,8 +42,8 @@ public interface HostsAccess extends AutoCloseable {
     /** Starts a replica that has failed, or does not run. */
     void start(GroupId group, NodeId host) throws IOException;
 
-    /** Removes a group from all its members. */
-    void remove(Deployment.Group group) throws IOException;
+    /** Removes all replicas of a group that the survey has found. */
+    void remove(SurveyedGroup group) throws IOException;
 
     /** Removes one replica. */
     void remove(GroupId group, NodeId host) throws IOException;

@@ -2,16 +2,18 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkit.cli.cluster.Deployment.Group;
-import io.raftkit.client.HostReport;
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.Survey;
+import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Prints hosts and groups. The length of the summary does not depend on the number of groups. */
 final class HostsSummary {
@@ -21,14 +23,16 @@ final class HostsSummary {
 
     /**
      * Prints each host, and the groups with a problem of their own. Groups that only lack a host are counted in its
-     * row. Returns whether all is well; a host that is gone and is no member of any group does not count.
+     * row. Returns whether all is well.
      */
-    static boolean show(HostsAccess servers, ServerOptions options, boolean ignoresRisks) throws IOException {
-        Deployment deployment = new Deployment(servers.reports());
+    static boolean show(HostsAccess servers, ServerOptions options, LostHosts lost, boolean ignoresRisks)
+            throws IOException {
+        Survey survey = servers.survey();
+        Deployment deployment = new Deployment(survey);
         Map<NodeId, Long> memberships = deployment.groups().stream()
                 .flatMap(group -> group.members().stream())
                 .collect(Collectors.groupingBy(id -> id, Collectors.counting()));
-        List<Group> troubled = deployment.groups().stream()
+        List<SurveyedGroup> troubled = deployment.groups().stream()
                 .filter(group -> !deployment.problem(group).isEmpty())
                 .toList();
         long degraded = deployment.groups().stream()
@@ -37,23 +41,14 @@ final class HostsSummary {
         ObjectNode document = Cluster.JSON.createObjectNode();
         document.put("groups", deployment.groups().size()).put("degraded", degraded);
         Table hosts = new Table("HOST", "REPLICAS", "LEADERS", "TROUBLED", "PROBLEM");
-        Map<NodeId, List<Risk>> risks =
-                deployment.answering().stream().collect(Collectors.toMap(id -> id, servers::risks));
-        for (HostReport host : deployment.hosts()) {
-            NodeId id = host.host();
-            document.withObject("/hosts")
-                    .set(
-                            id.value(),
-                            add(host, memberships.getOrDefault(id, 0L), risks.getOrDefault(id, List.of()), hosts));
-        }
-        for (NodeId id : deployment.answering()) {
-            servers.version(id)
-                    .ifPresent(version -> document.withObject("/hosts")
-                            .withObjectProperty(id.value())
-                            .put("version", version)
-                            .set("risks", RiskSummary.json(risks.getOrDefault(id, List.of()))));
-        }
-        List<Risk> allRisks = risks.values().stream().flatMap(List::stream).toList();
+        document.put("complete", survey.gaps(lost.ids()).isEmpty());
+        Stream.concat(survey.hosts().keySet().stream(), survey.silent().keySet().stream())
+                .sorted()
+                .forEach(id -> document.withObject("/hosts")
+                        .set(id.value(), add(survey, id, memberships.getOrDefault(id, 0L), hosts)));
+        List<Risk> allRisks = survey.hosts().values().stream()
+                .flatMap(host -> host.context().risks().stream())
+                .toList();
         hosts.annotate(VersionSummary.ofHosts(document.path("hosts")) + RiskSummary.note(allRisks));
         document.set("troubled", json(deployment, troubled));
         options.print(document, hosts);
@@ -71,28 +66,39 @@ final class HostsSummary {
         if (troubled.size() > MAX_GROUPS) {
             options.progress("and " + (troubled.size() - MAX_GROUPS) + " more: see 'raftkit group list --trouble'");
         }
-        return troubled.isEmpty() && degraded == 0 && (ignoresRisks || !RiskSummary.hasAlarm(allRisks));
+        if (!survey.withoutSteps().isEmpty()) {
+            options.progress("Upgrade " + Deployment.names(survey.withoutSteps())
+                    + " before you run a job: hosts before 0.4.0 know none, and do not tell their clusters");
+        }
+        return lost.check(survey, options)
+                && troubled.isEmpty()
+                && degraded == 0
+                && (ignoresRisks || !RiskSummary.hasAlarm(allRisks));
     }
 
     /** Adds the row of a host, and returns it as JSON. */
-    private static ObjectNode add(HostReport host, long memberships, List<Risk> risks, Table table) {
+    private static ObjectNode add(Survey survey, NodeId id, long memberships, Table table) {
         ObjectNode view = Cluster.JSON.createObjectNode();
-        if (host.problem().isEmpty()) {
+        HostFacts host = survey.hosts().get(id);
+        if (host != null) {
+            List<Risk> risks = host.context().risks();
             long leaders = host.replicas().stream()
-                    .filter(each -> each.role() == ServerRole.LEADER)
+                    .filter(each -> each.is(ServerRole.LEADER))
                     .count();
             long troubled = host.replicas().stream()
                     .filter(each -> !each.problem().isEmpty())
                     .count();
             view.put("replicas", host.replicas().size()).put("leaders", leaders).put("troubled", troubled);
             view.put("reason", "");
-            table.add(host.host(), host.replicas().size(), leaders, troubled, RiskSummary.problem("", risks));
+            if (host.knowsSteps()) {
+                view.put("version", host.context().version()).set("risks", RiskSummary.json(risks));
+            }
+            table.add(id, host.replicas().size(), leaders, troubled, RiskSummary.problem("", risks));
         } else {
-            String reason = Deployment.isDown(host)
-                    ? "no answer, member of " + count(memberships, "group") + ": " + host.problem()
-                    : host.problem();
+            String reason = "no answer, member of " + count(memberships, "group") + ": "
+                    + survey.silent().get(id);
             view.put("reason", reason);
-            table.add(host.host(), "-", "-", "-", reason);
+            table.add(id, "-", "-", "-", reason);
         }
         return view;
     }
@@ -103,26 +109,31 @@ final class HostsSummary {
     }
 
     /** A problem of the group itself, or else its members that are down. */
-    static String problem(Deployment deployment, Group group) {
+    static String problem(Deployment deployment, SurveyedGroup group) {
         String own = deployment.problem(group);
         List<NodeId> down = deployment.down(group);
         return !own.isEmpty() || down.isEmpty() ? own : "no answer from " + Deployment.names(down);
     }
 
-    static Table table(Deployment deployment, List<Group> groups) {
+    static Table table(Deployment deployment, List<SurveyedGroup> groups) {
         Table table = new Table("GROUP", "LEADER", "MEMBERS", "PROBLEM");
-        for (Group group : groups) {
-            String leader = Objects.toString(group.leader(), "-");
+        for (SurveyedGroup group : groups) {
+            String leader = group.knownLeader().map(NodeId::value).orElse("-");
             table.add(group.name(), leader, Deployment.names(group.members()), problem(deployment, group));
         }
         return table;
     }
 
-    static ArrayNode json(Deployment deployment, List<Group> groups) {
+    static ArrayNode json(Deployment deployment, List<SurveyedGroup> groups) {
         ArrayNode rows = Cluster.JSON.createArrayNode();
-        for (Group group : groups) {
+        for (SurveyedGroup group : groups) {
             ObjectNode row = rows.addObject().put("name", group.name().value());
-            row.put("leader", Objects.toString(group.leader(), null));
+            row.put("leader", group.knownLeader().map(NodeId::value).orElse(null));
+            row.put(
+                    "clusterId",
+                    group.cluster().equals(ClusterId.NONE)
+                            ? null
+                            : group.cluster().toString());
             ArrayNode members = row.putArray("members");
             group.members().forEach(id -> members.add(id.value()));
             row.put("reason", problem(deployment, group));

@@ -1,38 +1,28 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkit.client.HostReport;
+import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.Survey;
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.Risk;
-import io.raftkit.model.ServerRole;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 
 /** Accesses hosts of groups through the HTTP interface of one, and of the others whose addresses it names. */
 final class HttpHosts implements HostsAccess {
@@ -42,17 +32,8 @@ final class HttpHosts implements HostsAccess {
     private final HttpAccess first;
     private final HttpJobs jobs;
 
-    /** The hosts that have answered in the last {@link #visit}. */
-    private final Map<NodeId, HttpAccess> servers = new LinkedHashMap<>();
-
-    /** The others, each with the reason. */
-    private final Map<NodeId, String> problems = new TreeMap<>();
-
-    /** The addresses for other hosts, as far as a host has named them. */
+    /** The addresses for other hosts, as far as a survey has found them. */
     private final Map<NodeId, String> addresses = new HashMap<>();
-
-    /** The status of each host that has answered. */
-    private final Map<NodeId, JsonNode> statuses = new HashMap<>();
 
     HttpHosts(HttpAccess first) {
         this.first = first;
@@ -66,78 +47,34 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public Survey survey() throws IOException {
-        return jobs.search().survey();
-    }
-
-    private static boolean isOfHost(JsonNode status) {
-        return status.has("groups");
+        HttpSurvey found = jobs.search();
+        Survey survey = found.survey();
+        found.addresses().forEach(addresses::putIfAbsent);
+        survey.hosts().values().stream()
+                .filter(HostFacts::knowsSteps)
+                .forEach(
+                        host -> addresses.putIfAbsent(host.id(), host.endpoint().address()));
+        return survey;
     }
 
     @Override
     public Optional<ClusterAccess> loneNodes() throws IOException {
-        return isOfHost(first.get("/status")) ? Optional.empty() : Optional.of(first);
+        return HttpSurvey.isOfHost(first.get("/status")) ? Optional.empty() : Optional.of(first);
     }
 
-    /** Asks each host for the others that it knows. */
-    private void visit() throws IOException {
-        servers.clear();
-        problems.clear();
-        JsonNode own = first.get("/status");
-        if (!isOfHost(own)) {
-            throw new IOException(first + " is a lone node, not a host of groups");
-        }
-        servers.put(id(own.path("id")), first);
-        statuses.put(id(own.path("id")), own);
-        Set<String> tried = new HashSet<>();
-        Deque<JsonNode> named = new ArrayDeque<>();
-        own.path("hosts").forEach(named::add);
-        for (JsonNode host = named.poll(); host != null; host = named.poll()) {
-            NodeId id = id(host.path("id"));
-            String http = host.path("http").asText("");
-            addresses.putIfAbsent(id, host.path("addr").asText());
-            if (servers.containsKey(id)) {
-                continue;
-            }
-            if (http.isEmpty()) {
-                problems.putIfAbsent(
-                        id, host.path("connected").asBoolean(true) ? Deployment.NOT_ASKED : "it is not connected");
-            } else if (tried.add(id + "=" + http)) {
-                ask(id, first.at(id, http))
-                        .ifPresent(status -> status.path("hosts").forEach(named::add));
-            }
-        }
-    }
-
-    private Optional<JsonNode> ask(NodeId id, HttpAccess server) {
-        try {
-            JsonNode status = server.get("/status");
-            if (isOfHost(status) && status.path("id").asText().equals(id.value())) {
-                servers.put(id, server);
-                statuses.put(id, status);
-                problems.remove(id);
-                return Optional.of(status);
-            }
-            problems.put(id, "the server at " + server + " is not the host " + id);
-        } catch (IOException e) {
-            problems.put(id, e.getCause() instanceof ConnectException ? "no server at " + server : ErrorText.of(e));
-        }
-        return Optional.empty();
-    }
-
-    private static NodeId id(JsonNode value) throws IOException {
-        return MemberCommand.parsed(NodeId::of, value.asText());
+    private Map<NodeId, HttpAccess> servers() throws IOException {
+        return jobs.found().servers();
     }
 
     private HttpAccess server(NodeId id) throws IOException {
-        if (servers.isEmpty()) {
-            visit();
-        }
-        HttpAccess server = servers.get(id);
+        HttpAccess server = servers().get(id);
         if (server == null) {
+            String problem = jobs.found().problems().get(id);
             throw new IOException(
-                    problems.containsKey(id)
-                            ? "host " + id + " cannot be asked: " + problems.get(id)
-                            : "host " + id + " is not known. Known are " + Deployment.names(servers.keySet()));
+                    problem != null
+                            ? "host " + id + " cannot be asked: " + problem + "; use --client"
+                            : "host " + id + " is not known. Known are "
+                                    + Deployment.names(servers().keySet()) + "; for others, use --client");
         }
         return server;
     }
@@ -150,7 +87,8 @@ final class HttpHosts implements HostsAccess {
         if (row(first, group).filter(HttpHosts::takesPart).isPresent()) {
             return first.of(group);
         }
-        visit();
+        Map<NodeId, String> problems = jobs.search().problems();
+        Map<NodeId, HttpAccess> servers = servers();
         HttpAccess any = null;
         for (HttpAccess server : servers.values()) {
             Optional<JsonNode> row = row(server, group);
@@ -161,7 +99,9 @@ final class HttpHosts implements HostsAccess {
         }
         if (any == null) {
             throw new IOException("there is no group " + group + " on " + Deployment.names(servers.keySet())
-                    + (problems.isEmpty() ? "" : "; " + Deployment.names(problems.keySet()) + " cannot be asked"));
+                    + (problems.isEmpty()
+                            ? ""
+                            : "; " + Deployment.names(problems.keySet()) + " cannot be asked: use --client"));
         }
         return any.of(group);
     }
@@ -183,65 +123,12 @@ final class HttpHosts implements HostsAccess {
     }
 
     @Override
-    public List<HostReport> reports() throws IOException {
-        visit();
-        List<HostReport> reports = new ArrayList<>();
-        problems.forEach((id, problem) -> reports.add(new HostReport(id, "", List.of(), problem)));
-        for (Map.Entry<NodeId, HttpAccess> host : servers.entrySet()) {
-            NodeId id = host.getKey();
-            try {
-                reports.add(new HostReport(id, addresses.getOrDefault(id, ""), replicas(host.getValue()), ""));
-            } catch (IOException e) {
-                reports.add(new HostReport(id, "", List.of(), ErrorText.of(e)));
-            }
-        }
-        return reports;
-    }
-
-    @Override
-    public Optional<String> version(NodeId host) {
-        return Optional.ofNullable(statuses.get(host))
-                .map(status -> status.path("version").textValue());
-    }
-
-    @Override
-    public List<Risk> risks(NodeId host) {
-        return RiskSummary.parse(Objects.requireNonNull(statuses.get(host)));
-    }
-
-    private static List<HostReport.Replica> replicas(HttpAccess server) throws IOException {
-        List<HostReport.Replica> replicas = new ArrayList<>();
-        String after = "";
-        do {
-            JsonNode page = server.get("/groups?limit=1000" + (after.isEmpty() ? "" : "&after=" + after));
-            for (JsonNode row : page.path("groups")) {
-                replicas.add(replica(row));
-            }
-            after = page.path("next").asText("");
-        } while (!after.isEmpty());
-        return replicas;
-    }
-
-    private static HostReport.Replica replica(JsonNode row) throws IOException {
-        List<NodeId> members = new ArrayList<>();
-        for (JsonNode member : row.path("members")) {
-            members.add(id(member));
-        }
-        String role = row.path("role").asText().toUpperCase(Locale.ROOT).replace('-', '_');
-        return new HostReport.Replica(
-                MemberCommand.parsed(GroupId::of, row.path("name").asText()),
-                Stream.of(ServerRole.values())
-                        .filter(each -> each.name().equals(role))
-                        .findAny()
-                        .orElse(null),
-                row.hasNonNull("leader") ? id(row.path("leader")) : null,
-                members,
-                row.path("reason").asText(""));
-    }
-
-    @Override
-    public void confirmVersion(Deployment.Group group, int version) throws IOException {
-        server(group.hosts().get(0)).of(group.name()).confirmVersion(version);
+    public void confirmVersion(SurveyedGroup group, int version) throws IOException {
+        NodeId host = group.hosts().stream()
+                .filter(servers()::containsKey)
+                .findFirst()
+                .orElse(group.hosts().get(0));
+        server(host).of(group.name()).confirmVersion(version);
     }
 
     @Override
@@ -273,8 +160,8 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public void create(GroupId group, List<String> members) throws IOException {
-        visit();
-        for (HttpAccess server : servers.values()) {
+        new Deployment(survey()).requireUnique(group);
+        for (HttpAccess server : servers().values()) {
             if (row(server, group).isPresent()) {
                 server.of(group).complete("PUT", "", body("members", members)); // only it would notice a conflict
                 return;
@@ -299,11 +186,9 @@ final class HttpHosts implements HostsAccess {
     }
 
     @Override
-    public void remove(Deployment.Group group) throws IOException {
-        List<NodeId> members =
-                group.hosts().stream().filter(group.members()::contains).toList();
-        if (!group.replicas().keySet().containsAll(group.members()) && !members.isEmpty()) {
-            server(members.get(0)).of(group.name()).send("DELETE", "", ""); // it reaches those that this command cannot
+    public void remove(SurveyedGroup group) throws IOException {
+        for (NodeId host : group.hosts()) {
+            server(host); // before anything is deleted
         }
         for (NodeId host : group.hosts()) {
             if (row(server(host), group.name()).isPresent()) {
@@ -319,8 +204,7 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public void move(GroupId group, NodeId from, String to, Runnable whileWaiting) throws IOException {
-        visit();
-        HttpAccess source = servers.getOrDefault(from, first).of(group); // any host passes the request on
+        HttpAccess source = servers().getOrDefault(from, first).of(group); // any host passes the request on
         byte[] body = Cluster.JSON.writeValueAsBytes(Map.of("from", from.value(), "to", withAddress(to)));
         boolean isComplete = source.complete("POST", "/move", body);
         while (!isComplete) {
@@ -345,10 +229,10 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public void drain(NodeId host, List<String> targets, IntConsumer left) throws IOException {
+        Set<NodeId> running = new TreeSet<>(survey().hosts().keySet());
+        running.addAll(jobs.found().withoutHttp());
         HttpAccess source = server(host);
-        List<String> others = Stream.concat(
-                        servers.keySet().stream(),
-                        problems.keySet().stream().filter(id -> Deployment.NOT_ASKED.equals(problems.get(id))))
+        List<String> others = running.stream()
                 .filter(id -> !id.equals(host))
                 .map(NodeId::value)
                 .toList();
@@ -378,6 +262,10 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public List<NodeId> voters(GroupId group, NodeId host) throws IOException {
+        if (!servers().containsKey(host)) {
+            return List.copyOf(
+                    new Deployment(survey()).group(group, host).configuration().voters());
+        }
         return server(host).of(group).members().members().stream()
                 .filter(Member::isVoter)
                 .map(Member::id)

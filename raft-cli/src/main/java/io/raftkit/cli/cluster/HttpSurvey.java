@@ -108,6 +108,13 @@ final class HttpSurvey {
         return addresses;
     }
 
+    /** The hosts that were not asked, and are not known to be down. */
+    List<NodeId> withoutHttp() {
+        return problems.keySet().stream()
+                .filter(id -> NO_HTTP.equals(problems.get(id)))
+                .toList();
+    }
+
     private boolean knowsSteps(NodeId host) {
         return Objects.requireNonNull(statuses.get(host)).has("version");
     }

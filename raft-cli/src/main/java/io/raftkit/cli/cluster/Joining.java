@@ -1,6 +1,6 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.client.HostReport.Replica;
+import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
@@ -20,18 +20,19 @@ public final class Joining {
     private Joining() {}
 
     /**
-     * Returns when the replicas of a host in these groups have no problem. A member that has lost its data counts as a
+     * Returns the first survey in which the replicas of a host in these groups have no problem.
+     * A member that has lost its data counts as a
      * voter until the leader re-adds it, so {@link #await} alone would return at once.
      */
-    static void awaitReplicas(HostsAccess hosts, List<GroupId> groups, NodeId host, Consumer<String> progress)
+    static Deployment awaitReplicas(HostsAccess hosts, List<GroupId> groups, NodeId host, Consumer<String> progress)
             throws IOException, InterruptedException {
         long begun = System.nanoTime();
         for (int polls = 1; ; polls++) {
-            Deployment deployment = new Deployment(hosts.reports());
+            Deployment deployment = new Deployment(hosts.survey());
             List<String> problems = new ArrayList<>();
             for (GroupId group : groups) {
-                Replica replica = deployment.group(group).replicas().get(host);
-                if (replica == null || replica.role() == null) {
+                ReplicaFacts replica = deployment.group(group, host).replicas().get(host);
+                if (replica == null || replica.status() == null) {
                     throw new IOException("host " + host + " does not answer, or its replica of group " + group
                             + " does not run: see 'raftkit status'");
                 } else if (!replica.problem().isEmpty()) {
@@ -39,7 +40,7 @@ public final class Joining {
                 }
             }
             if (problems.isEmpty()) {
-                return;
+                return deployment;
             }
             String state = "host " + host + " waits in " + HostsSummary.count(problems.size(), "group")
                     + " to be re-added, a minute after its old replica was last heard";

@@ -77,7 +77,7 @@ public final class LockCommand {
                     String prefix)
             throws IOException {
         List<LockUse> uses;
-        try (RaftClient client = of.client();
+        try (RaftClient client = of.clientOfGroup();
                 Coordination coordination = machine.in(of.groupOf(client))) {
             uses = machine.list(of.groupOf(client), coordination.locks(), prefix);
         }
@@ -135,7 +135,7 @@ public final class LockCommand {
             footer = {"", "Example: raftkit lock revoke lock/billing --client n1=:7101"})
     int revoke(@Mixin Cluster in, @Mixin Machine machine, @Mixin Revocation revocation) throws IOException {
         int holders;
-        try (RaftClient client = in.client();
+        try (RaftClient client = in.clientOfGroup();
                 Coordination coordination = machine.in(in.groupOf(client))) {
             // Reads first: the command could stop every node if it reached another state machine.
             if (machine.list(in.groupOf(client), coordination.locks(), revocation.lock).stream()

@@ -14,12 +14,12 @@ import picocli.CommandLine.Option;
 /** The option that lets a command go on without some hosts. */
 public final class LostHosts {
     @Option(
-            names = "--lost",
+            names = "--without",
             split = ",",
             paramLabel = "HOST",
-            defaultValue = "${env:RAFTKIT_LOST}",
-            description =
-                    "Hosts that need not answer. Groups that are only on them are left out. Default: $RAFTKIT_LOST.")
+            defaultValue = "${env:RAFTKIT_WITHOUT}",
+            description = "Hosts that need not answer. Groups that only they have are not seen."
+                    + " Default: $RAFTKIT_WITHOUT.")
     private @Nullable List<String> hosts;
 
     public Set<NodeId> ids() throws IOException {
@@ -39,8 +39,9 @@ public final class LostHosts {
         return gaps.isEmpty()
                 ? Optional.empty()
                 : Optional.of("groups may be missing, because " + String.join("; ", gaps)
-                        + ". Start each host, or name its client port with --client. To leave out the groups that are only there, add --lost "
-                        + silent + ", or set RAFTKIT_LOST for hosts that are gone for good");
+                        + ". Start each host, or name its client port with --client."
+                        + " To leave out groups that are only on " + silent + ", add --without " + silent
+                        + "; for hosts that are gone for good, set RAFTKIT_WITHOUT");
     }
 
     /** Fails unless the survey is complete. {@code outcome} says what the command has done. */
@@ -49,5 +50,12 @@ public final class LostHosts {
         if (doubt.isPresent()) {
             throw new IOException(outcome + ", but " + doubt.get());
         }
+    }
+
+    /** Whether a survey is complete. If not, says why on standard error, which leaves JSON intact. */
+    boolean check(Survey survey, ServerOptions options) throws IOException {
+        Optional<String> doubt = doubt(survey);
+        doubt.ifPresent(options::error);
+        return doubt.isEmpty();
     }
 }

@@ -1,6 +1,7 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.client.HostReport;
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
 import java.util.ArrayList;
@@ -38,11 +39,11 @@ final class MixedClusters {
                 .toList());
     }
 
-    /** The same for a group. Hosts report no cluster ids, so this looks for leaders without a common member. */
-    static Optional<String> in(Deployment.Group group) {
+    /** Hosts before 0.4.0 tell no cluster, so this looks for leaders without a common member. */
+    static Optional<String> in(SurveyedGroup group) {
         List<List<NodeId>> clusters = new ArrayList<>();
-        for (HostReport.Replica replica : group.replicas().values()) {
-            if (replica.role() == ServerRole.LEADER
+        for (ReplicaFacts replica : group.replicas().values()) {
+            if (replica.is(ServerRole.LEADER)
                     && clusters.stream().allMatch(other -> Collections.disjoint(other, replica.members()))) {
                 clusters.add(replica.members());
             }

@@ -11,6 +11,7 @@ import io.raftkit.transport.netty.TlsOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,6 +196,13 @@ public class ServerOptions {
         if (!isJson) {
             out().println(line);
         }
+    }
+
+    /** Prints why a command fails after its regular output. */
+    void error(String line) {
+        PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
+        errors.println("error: " + Output.printable(line));
+        errors.flush();
     }
 
     /** Prints one line that says what was done. */

@@ -40,6 +40,9 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private Cluster cluster = new Cluster();
 
+    @Mixin
+    private LostHosts lost = new LostHosts();
+
     @Option(names = "--watch", description = "Repeat this every second, until you press Ctrl-C.")
     private boolean isWatching;
 
@@ -66,7 +69,8 @@ public final class StatusCommand implements Callable<Integer> {
             if (lone == null && ignoresProblems) {
                 throw new IOException("these servers are hosts of groups: --ignore-problems needs --group");
             }
-            return watch(() -> lone == null ? HostsSummary.show(servers, cluster, ignoresRisks) : show(lone.servers()));
+            return watch(() ->
+                    lone == null ? HostsSummary.show(servers, cluster, lost, ignoresRisks) : show(lone.servers()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.error.RaftException;
 import io.raftkit.server.setup.ErrorText;
 import java.io.IOException;
@@ -39,6 +40,7 @@ public final class VersionCommand {
             footer = {"", "Example: raftkit version confirm 2 --group orders-7"})
     int confirm(
             @Mixin Cluster in,
+            @Mixin LostHosts lost,
             @Parameters(paramLabel = "VERSION", description = "The applicationVersion of all members.") int version,
             @Option(names = "--all-groups", description = "Confirm it in each group of the hosts.") boolean isOfAll)
             throws IOException {
@@ -47,7 +49,7 @@ public final class VersionCommand {
         }
         if (isOfAll) {
             try (HostsAccess hosts = in.hosts()) {
-                in.done(confirmAll(hosts, version));
+                in.done(confirmAll(hosts, lost, version));
             }
         } else {
             try (ClusterAccess cluster = in.connect()) {
@@ -59,29 +61,27 @@ public final class VersionCommand {
     }
 
     /** A group that fails does not stop the others. A host that does not answer may have further groups. */
-    private static String confirmAll(HostsAccess hosts, int version) throws IOException {
-        Deployment deployment = new Deployment(hosts.reports());
+    private static String confirmAll(HostsAccess hosts, LostHosts lost, int version) throws IOException {
+        Deployment deployment = new Deployment(hosts.survey());
         List<String> failures = failures(hosts, deployment, version);
         int total = deployment.groups().size();
         String result = "application version " + version + " is in force in " + (total - failures.size()) + " of "
-                + HostsSummary.count(total, "group") + " on " + Deployment.names(deployment.answering())
-                + deployment.note().map(note -> ". " + note).orElse("");
+                + HostsSummary.count(total, "group") + " on " + Deployment.names(deployment.answering());
         if (!failures.isEmpty()) {
             throw new IOException(result + ". Repeat this for "
                     + String.join("; ", failures.subList(0, Math.min(failures.size(), MAX_REASONS)))
                     + (failures.size() > MAX_REASONS ? "; and more" : ""));
         }
-        if (deployment.note().isPresent()) {
-            throw new IOException(result);
-        }
-        return result;
+        lost.requireComplete(deployment.survey(), result);
+        return result + deployment.note().map(note -> ". " + note).orElse("");
     }
 
     private static List<String> failures(HostsAccess hosts, Deployment deployment, int version) {
         ExecutorService pool = Executors.newFixedThreadPool(CONCURRENT_GROUPS);
         try {
             List<CompletableFuture<Optional<String>>> answers = deployment.groups().stream()
-                    .map(group -> CompletableFuture.supplyAsync(() -> tryToConfirm(hosts, group, version), pool))
+                    .map(group ->
+                            CompletableFuture.supplyAsync(() -> tryToConfirm(hosts, deployment, group, version), pool))
                     .toList();
             return answers.stream().flatMap(answer -> answer.join().stream()).toList();
         } finally {
@@ -90,8 +90,10 @@ public final class VersionCommand {
     }
 
     /** Returns the reason of a failure. */
-    private static Optional<String> tryToConfirm(HostsAccess hosts, Deployment.Group group, int version) {
+    private static Optional<String> tryToConfirm(
+            HostsAccess hosts, Deployment deployment, SurveyedGroup group, int version) {
         try {
+            deployment.requireUnique(group.name());
             hosts.confirmVersion(group, version);
             return Optional.empty();
         } catch (IOException | RaftException e) {

@@ -55,4 +55,12 @@ final class GroupRules {
         return FailureCode.GROUP_EXISTS.failure(
                 "group " + group + " exists with " + (present.isEmpty() ? "other members" : "the members " + present));
     }
+
+    static RaftException notBegun(GroupId group, List<Endpoint> first) {
+        return FailureCode.GROUP_EXISTS.failure("group " + group + " exists, and waits "
+                + (first.isEmpty()
+                        ? "to be added by a leader: let it join"
+                        : "for its first members " + first + ": create it with these")
+                + ", or remove it first");
+    }
 }

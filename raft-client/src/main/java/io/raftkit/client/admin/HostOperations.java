@@ -181,7 +181,22 @@ public final class HostOperations {
                         throw FailureCode.GROUP_EXISTS.failure("group " + group + " exists, but " + health.reason());
                     }
                 })
-                .thenCompose(started -> awaitMembers(group, ids.size() == 1 ? MAX_POLLS : 0));
+                .thenCompose(started -> awaitBeginning(group, members));
+    }
+
+    /** A replica that has not begun keeps waiting for the members of the first request, at their addresses there. */
+    private CompletableFuture<Void> awaitBeginning(GroupId group, List<Endpoint> members) {
+        List<Endpoint> first = LocalHost.of(host).firstMembers(group);
+        if (Set.copyOf(first).equals(Set.copyOf(members))) {
+            return awaitMembers(group, members.size() == 1 ? MAX_POLLS : 0);
+        }
+        List<NodeId> ids = GroupRules.ids(members);
+        boolean mayBeSame = first.isEmpty() || GroupRules.ids(first).equals(ids);
+        return awaitMembers(group, mayBeSame ? MAX_POLLS : 0).thenRun(() -> {
+            if (!members(group).equals(ids)) {
+                throw GroupRules.notBegun(group, first);
+            }
+        });
     }
 
     /** A group of one member first listens for its former cluster. The next request should find it begun. */
