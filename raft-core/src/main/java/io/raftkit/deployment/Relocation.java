@@ -134,7 +134,9 @@ final class Relocation {
     void moveAway(NodeId source, Planner planner, Collection<NodeId> excluded) {
         Set<NodeId> unfit = new TreeSet<>(excluded);
         unfit.add(source);
-        survey.hosts().keySet().stream().filter(this::hasNamesake).forEach(unfit::add);
+        survey.hosts().keySet().stream()
+                .filter(id -> hasNamesake(id) || isLearner(id))
+                .forEach(unfit::add);
         Optional<Endpoint> target = planner.choose(name(), votersWithout(source), unfit);
         if (target.isEmpty()) {
             plan.block(
@@ -178,7 +180,17 @@ final class Relocation {
 
     /** Whether the host has the replica of a former member. One that knows no cluster may be about to join. */
     boolean isLeftOver(NodeId host) {
-        return isOn(host) && !holdsMember(host) && !replica(host).cluster().equals(ClusterId.NONE);
+        return isOn(host) && !isMember(host) && !replica(host).cluster().equals(ClusterId.NONE);
+    }
+
+    /** Blocks the job if this member does not have its replica. */
+    void requireReplica(NodeId member) {
+        if (!holdsMember(member)) {
+            plan.block(
+                    name(),
+                    "host " + member + " has lost its replica: run 'raftkit host replace " + member + " --to " + member
+                            + "'");
+        }
     }
 
     void discard(NodeId host) {

@@ -26,6 +26,13 @@ public record ReplicaFacts(
         String problem,
         ClusterId cluster,
         List<Endpoint> firstMembers) {
+    /** With this, the facts of 10,000 failed replicas fit into a frame. */
+    private static final int MAX_PROBLEM_CHARACTERS = 400;
+
+    public ReplicaFacts {
+        problem = problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARACTERS));
+    }
+
     public ReplicaFacts(
             GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
         this(group, incarnation, status, problem, cluster, List.of());
