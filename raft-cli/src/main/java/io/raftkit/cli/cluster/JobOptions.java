@@ -5,14 +5,13 @@ import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.Job;
 import io.raftkit.deployment.Plan;
 import io.raftkit.deployment.Task;
-import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of a command that runs a job on hosts, and its output. */
@@ -20,12 +19,8 @@ public final class JobOptions {
     @Option(names = "--plan", description = "Print what would be done, and change nothing.")
     private boolean isPlan;
 
-    @Option(
-            names = "--without",
-            split = ",",
-            paramLabel = "HOST",
-            description = "Hosts that need not answer. Groups that only they have are not seen.")
-    private List<NodeId> absent = List.of();
+    @Mixin
+    private LostHosts absent = new LostHosts();
 
     /** Whether nothing may be changed. */
     public boolean isPlan() {
@@ -46,7 +41,7 @@ public final class JobOptions {
             printPlan(on, hosts, goal);
             return;
         }
-        List<String> warnings = await(new Job(hosts, goal, Set.copyOf(absent)).run(on::progress));
+        List<String> warnings = await(new Job(hosts, goal, absent.ids()).run(on::progress));
         if (on.isJson()) {
             on.out()
                     .println(ServerOptions.JSON
@@ -60,7 +55,7 @@ public final class JobOptions {
 
     /** Fails after printing if the job could not be completed. */
     public void printPlan(ServerOptions on, Hosts hosts, Goal goal) throws IOException {
-        Plan plan = await(new Job(hosts, goal, Set.copyOf(absent)).plan());
+        Plan plan = await(new Job(hosts, goal, absent.ids()).plan());
         List<String> tasks = plan.tasks().stream().map(Task::toString).toList();
         if (on.isJson()) {
             on.out()
