@@ -7,6 +7,7 @@ import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
+import io.raftkit.host.placement.Placement;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeHealth;
@@ -18,8 +19,10 @@ final class HostSteps extends LocalHost {
     private final RaftHost host;
 
     private final Replicas replicas;
+    private final Placement placement;
 
-    HostSteps(RaftHost host, Replicas replicas) {
+    HostSteps(RaftHost host, Replicas replicas, Placement placement) {
+        this.placement = placement;
         this.replicas = replicas;
         this.host = host;
     }
@@ -27,7 +30,7 @@ final class HostSteps extends LocalHost {
     @Override
     public HostFacts facts() {
         List<ReplicaFacts> all = host.stored().stream().map(this::facts).toList();
-        return new HostFacts(host.endpoint(), "", false, Integer.MAX_VALUE, all);
+        return new HostFacts(host.endpoint(), "", placement.isDrained(), placement.room(), all);
     }
 
     private ReplicaFacts facts(GroupId group) {
@@ -45,6 +48,19 @@ final class HostSteps extends LocalHost {
 
     @Override
     public CompletableFuture<Void> run(Step step) {
+        if (step instanceof Step.Move move) {
+            return placement.run(move);
+        }
+        if (step instanceof Step.Add add) {
+            return placement.run(add);
+        }
+        if (step instanceof Step.Discard discard) {
+            return placement.run(discard);
+        }
+        if (step instanceof Step.MarkDrained mark) {
+            return placement.run(mark);
+        }
+
         return CompletableFuture.failedFuture(new InvalidRequestException(host.id() + " cannot run " + step));
     }
 }

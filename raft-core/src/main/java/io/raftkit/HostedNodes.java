@@ -25,6 +25,7 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
     private final List<HostListener> listeners = new CopyOnWriteArrayList<>();
     private final Map<GroupId, Throwable> startFailures = new ConcurrentHashMap<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private volatile boolean isDiskFull;
 
     Optional<RaftNode> node(GroupId group) {
         return Optional.ofNullable(nodes.get(group));
@@ -80,6 +81,20 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
         if (failure.compareAndSet(null, cause)) {
             listeners.forEach(listener -> call(() -> listener.failed(cause)));
         }
+    }
+
+    @Override
+    public void full() {
+        isDiskFull = true;
+    }
+
+    @Override
+    public void hasRoom() {
+        isDiskFull = false;
+    }
+
+    boolean isDiskFull() {
+        return isDiskFull;
     }
 
     Optional<Throwable> failure() {

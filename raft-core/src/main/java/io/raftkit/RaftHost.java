@@ -1,6 +1,7 @@
 package io.raftkit;
 
 import io.raftkit.deployment.LocalHost;
+import io.raftkit.deployment.Step;
 import io.raftkit.host.ClientPorts;
 import io.raftkit.host.GroupNames;
 import io.raftkit.host.GroupPlan;
@@ -72,7 +73,7 @@ public final class RaftHost implements AutoCloseable {
         this.settings = settings;
         this.setup = setup;
         this.replicas = new Replicas(settings, ports);
-        this.placement = new Placement(settings, replicas, this::arriving);
+        this.placement = new Placement(settings, replicas, this::arriving, ports.directory(), nodes::isDiskFull);
         replicas.observe(nodes);
         replicas.shared().transport().listen(nodes);
         this.clientPorts = new ClientPorts(settings.id(), replicas.shared().transport());
@@ -80,9 +81,9 @@ public final class RaftHost implements AutoCloseable {
         this.missing = new MissingReplicas(settings, replicas);
         replicas.observe(missing);
         replicas.shared().transport().listen(missing);
-        riskSources.addAll(List.of(replicas.shared(), missing));
+        riskSources.addAll(List.of(replicas.shared(), missing, placement));
         Optional.ofNullable(ports.directory()).ifPresent(riskSources::add);
-        this.steps = new HostSteps(this, replicas);
+        this.steps = new HostSteps(this, replicas, placement);
     }
 
     /** Creates a builder without settings. */
@@ -285,12 +286,13 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Moves this host's replica of a group to another host, whose application must {@linkplain RaftHostBuilder#groups
      * set up} the group. The target catches up, then takes this host's place among the members, and this host removes
-     * its replica. Cancelling the future does not stop the move.
+     * its replica. The leader's host drives this, so this host's disk may be full. Cancelling the future does not stop
+     * the move. The target may be {@linkplain #isDrained drained}.
      *
      * <p>The future fails with {@code InvalidRequestException} if the group does not run here, or the target refuses
      * or is a member already; {@code UnreachableException} if the target is silent for ten election timeouts; {@code
-     * OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The target may then
-     * stay an observer. Call this again to continue, also after a restart.
+     * OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The leader then
+     * completes the move or undoes it. Call this again to continue, also after a restart.
      *
      * @throws IllegalArgumentException if the target is this host
      */
@@ -300,8 +302,8 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * {@linkplain #move Moves} all replicas of this host, a few at a time, each to one of the targets that is no
-     * member of its group, or is an observer there. Meanwhile, the host takes over no replicas and no leaders. If the
-     * future is cancelled, no further move begins.
+     * member of its group, or is an observer there. A target that refuses, such as a drained one, is skipped. From now
+     * on, this host is {@linkplain #isDrained drained}. If the future is cancelled, no further move begins.
      *
      * <p>A move that fails does not stop the others. If replicas are left, the future fails with {@code
      * OutcomeUnknownException}, which names them. Call this again to continue, also after a restart.
@@ -312,6 +314,20 @@ public final class RaftHost implements AutoCloseable {
      */
     public CompletableFuture<Void> drain(Collection<Endpoint> targets, Consumer<DrainProgress> progress) {
         return placement.drain(targets, progress);
+    }
+
+    /**
+     * Whether a drain has begun since the last {@link #undrain}; a host with a directory remembers that after a restart.
+     * It then takes over no leaders, and gets no replicas from drains and jobs. A group can still be created, joined or
+     * {@linkplain #move moved} here by name, which {@link #risks} reports.
+     */
+    public boolean isDrained() {
+        return placement.isDrained();
+    }
+
+    /** Lets this host take replicas and leaders again, and ends a drain that runs. Completes when that is durable. */
+    public CompletableFuture<Void> undrain() {
+        return placement.run(new Step.MarkDrained(false));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.raftkit.codec.v1.ClientAddressV1;
 import io.raftkit.codec.v1.EnvelopeV1;
 import io.raftkit.codec.v1.GroupGoneV1;
 import io.raftkit.codec.v1.IsHostV1;
+import io.raftkit.codec.v1.PlacingV1;
 import io.raftkit.consensus.HostMessage;
 
 /** Converts the messages between hosts to protobuf. {@link MessageDecoder} converts them back. */
@@ -28,6 +29,13 @@ final class HostMessages {
         }
         if (message instanceof HostMessage.MoveResponse response) {
             return MoveMessages.encode(response);
+        }
+        if (message instanceof HostMessage.Placing placing) {
+            return new MessageBody.Protobuf(
+                    EnvelopeV1.PLACING_FIELD_NUMBER,
+                    PlacingV1.newBuilder()
+                            .setContent(SharedBytes.toProtobuf(placing.content()))
+                            .build());
         }
         if (message instanceof HostMessage.GroupGone) {
             return new MessageBody.Protobuf(EnvelopeV1.GROUP_GONE_FIELD_NUMBER, GroupGoneV1.getDefaultInstance());

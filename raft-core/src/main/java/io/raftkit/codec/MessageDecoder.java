@@ -86,6 +86,9 @@ final class MessageDecoder {
             case IS_HOST -> new HostMessage.IsHost();
             case LEADING -> MoveMessages.decode(envelope.getLeading());
             case MOVE_REQUEST -> MoveMessages.decode(envelope.getMoveRequest());
+            case PLACING ->
+                new HostMessage.Placing(
+                        SharedBytes.fromProtobuf(envelope.getPlacing().getContent()));
             case MOVE_RESPONSE -> MoveMessages.decode(envelope.getMoveResponse());
             case GROUP_GONE -> new HostMessage.GroupGone();
             case BEAT -> HostMessages.decode(envelope.getBeat());

@@ -1,5 +1,6 @@
 package io.raftkit.consensus;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -30,10 +31,10 @@ public sealed interface HostMessage extends Message {
     record Leading(int groups) implements HostMessage {}
 
     /**
-     * Asks the target of a move for a replica, and how far that is. The source repeats it.
+     * Asks the target of a move for a replica, and how far that is. The sender repeats it.
      *
      * @param cluster the cluster that the group must belong to
-     * @param move a random number that identifies the move
+     * @param move a random number that identifies the move; negative if the target may be a drained host
      * @param ticket from a response; only with a valid one does the target create a replica
      */
     record MoveRequest(GroupId group, ClusterId cluster, long move, long ticket) implements HostMessage {
@@ -51,6 +52,9 @@ public sealed interface HostMessage extends Message {
      */
     record MoveResponse(long move, long ticket, Incarnation incarnation, long applied, String refusal)
             implements HostMessage {}
+
+    /** Asks a leader to move a replica or to confirm its removal, or answers that. The content is internal. */
+    record Placing(Bytes content) implements HostMessage {}
 
     /** The sender's replica of the envelope's group has stopped. It follows the last message of that replica. */
     record GroupGone() implements HostMessage {}

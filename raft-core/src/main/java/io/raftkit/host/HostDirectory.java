@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * log/                        the shared log
+ * drained, moves/             see placement.Marks
  * groups/host                 the host and its deployment; in the second line, the incarnation of its log
  * groups/NAME.removed         see OwnStores
  * groups/NAME-INCARNATION/
@@ -57,6 +58,10 @@ public final class HostDirectory implements RiskSource {
         this.root = root;
         this.groups = root.resolve("groups");
         this.ownerFile = groups.resolve("host");
+    }
+
+    public Path root() {
+        return root;
     }
 
     /** The shared log of the module that provides one. */

@@ -1,7 +1,12 @@
 package io.raftkit.host;
 
 import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.runtime.NodeRuntime;
 
 /** A replica whose node was started. */
-public record Replica(GroupId group, NodeRuntime node) {}
+public record Replica(GroupId group, NodeRuntime node) {
+    public NodeStatus status() {
+        return node.monitor().status();
+    }
+}

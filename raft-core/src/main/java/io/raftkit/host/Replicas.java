@@ -130,6 +130,11 @@ public final class Replicas implements AutoCloseable {
         return stored.containsKey(group);
     }
 
+    /** How many more replicas the limit of groups allows. */
+    public synchronized int room() {
+        return Math.max(0, settings.limits().maxGroups() - stored.size() - beingCreated);
+    }
+
     public Optional<Replica> running(GroupId group) {
         return Optional.ofNullable(running.get(group));
     }
@@ -275,28 +280,34 @@ public final class Replicas implements AutoCloseable {
 
     /** Closes the node of a group, and removes its replica for good. */
     public void remove(GroupId group) {
-        remove(group, () -> {});
+        remove(group, () -> {}, () -> {});
     }
 
-    /** Removes a replica, unless its node was closed: the group may have been created again since. */
-    public void remove(Replica replica) {
-        remove(replica.group(), () -> {
+    /**
+     * Removes a replica, unless its node was closed: the group may have been created again since.
+     *
+     * @param veto runs before and after the node is closed; throws to keep the replica
+     */
+    public void remove(Replica replica, Runnable veto) {
+        remove(replica.group(), veto, () -> {
             if (!replica.equals(running.get(replica.group()))) {
                 throw new IllegalStateException("the node of group " + replica.group() + " was closed on " + settings);
             }
         });
     }
 
-    private void remove(GroupId group, Runnable check) {
+    private void remove(GroupId group, Runnable veto, Runnable check) {
         claim(group);
         try {
             check.run();
+            veto.run();
             Incarnation incarnation = requireStored(group);
             try {
                 running(group).ifPresent(replica -> replica.node().close());
             } catch (RuntimeException e) {
                 LOG.warn("{} removes group {}, whose node has not closed cleanly", settings, group, e);
             }
+            veto.run();
             ownStores.beginRemoval(group, incarnation);
             delete(group, incarnation);
             ownStores.endRemoval(group);

@@ -66,6 +66,7 @@ final class SampleMessages {
                 new HostMessage.Leading(334),
                 new HostMessage.MoveRequest(GroupId.of("orders-7"), new ClusterId(new UUID(1, 2)), 3, -1),
                 new HostMessage.MoveResponse(3, 4, new Incarnation(new UUID(5, 6)), 7, "refused"),
+                new HostMessage.Placing(Bytes.utf8("report")),
                 new HostMessage.ClientPort("host1:7100"),
                 new HostMessage.Beat(-7, 5, 3, 2),
                 new QuietMessage.Mark(5, 9, new LogId(5, 12)),

@@ -110,6 +110,9 @@ public final class CompatibleTransport implements Transport, RiskSource {
     }
 
     private boolean isKnown(Message message) {
+        if (message instanceof HostMessage.Placing) {
+            return false; // also sent to hosts of 0.3.0, which would warn of an unknown message
+        }
         boolean isKnownToAll = message instanceof ProposalResponse response
                 ? PLAIN_OUTCOMES.contains(response.outcome())
                 : FIRST_KINDS.contains(message.getClass());

@@ -13,7 +13,7 @@ import io.raftkit.model.NodeStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +38,8 @@ final class Arrivals {
 
     private final Site site;
     private final Function<GroupId, GroupPlan> setup;
-    private final BooleanSupplier isDraining;
+    private final Function<MoveRequest, Optional<String>> objection;
+    private final BiConsumer<Long, Incarnation> onOffer;
 
     /** Also used by threads that remove and create replicas. */
     private final Map<Key, Ticket> tickets = new ConcurrentHashMap<>();
@@ -49,11 +50,18 @@ final class Arrivals {
      * Creates the target's side.
      *
      * @param setup calls the application, which may block, and throws to refuse a group
+     * @param objection why the host does not take a replica
+     * @param onOffer hears on the loop which replica a move was offered
      */
-    Arrivals(Site site, Function<GroupId, GroupPlan> setup, BooleanSupplier isDraining) {
+    Arrivals(
+            Site site,
+            Function<GroupId, GroupPlan> setup,
+            Function<MoveRequest, Optional<String>> objection,
+            BiConsumer<Long, Incarnation> onOffer) {
         this.site = site;
         this.setup = setup;
-        this.isDraining = isDraining;
+        this.objection = objection;
+        this.onOffer = onOffer;
     }
 
     /** From any thread. */
@@ -69,14 +77,15 @@ final class Arrivals {
                 .removeIf(each -> !creating.containsValue(each.getKey())
                         && now - each.getValue().issuedAt() >= site.timeouts(TICKET_TIMEOUTS));
         Optional<Replica> running = site.replicas().running(group);
-        if (creating.containsKey(group)) {
+        Optional<String> refusal = objection.apply(request);
+        if (refusal.isPresent()) {
+            refuse(key, refusal.get());
+        } else if (creating.containsKey(group)) {
             answer(key, 0, Incarnation.UNKNOWN, 0);
         } else if (running.isPresent()) {
             describe(key, running.get(), request.cluster());
         } else if (site.replicas().isStored(group)) {
             refuse(key, "its replica of that group does not run: start it or remove it");
-        } else if (isDraining.getAsBoolean()) {
-            refuse(key, "it is being drained");
         } else if (request.ticket() == MoveRequest.NO_TICKET) {
             issue(key, now);
         } else if (!isValid(key, request.ticket())) {
@@ -110,7 +119,7 @@ final class Arrivals {
                 }
             });
             LOG.info(
-                    "{} has created a replica of group {} for a move from {}",
+                    "{} has created a replica of group {} for a move that {} has begun",
                     site.settings(),
                     key.group(),
                     key.source());
@@ -133,17 +142,18 @@ final class Arrivals {
         } else if (!cluster.equals(ClusterId.NONE) && !cluster.equals(expected)) {
             refuse(key, "it has a replica of another group with that name: remove that first");
         } else {
+            site.loop().execute(() -> onOffer.accept(key.move(), replica.node().incarnation()));
             answer(key, 0, replica.node().incarnation(), status.lastApplied());
         }
     }
 
     private void answer(Key key, long ticket, Incarnation incarnation, long applied) {
-        site.transport().send(key.source(), new MoveResponse(key.move(), ticket, incarnation, applied, ""));
+        site.send(key.source(), new MoveResponse(key.move(), ticket, incarnation, applied, ""));
     }
 
     private void refuse(Key key, String reason) {
         String text = Endpoint.printable(reason.isEmpty() ? "no reason given" : reason);
         String cut = text.substring(0, Math.min(text.length(), MAX_REFUSAL_LENGTH));
-        site.transport().send(key.source(), new MoveResponse(key.move(), 0, Incarnation.UNKNOWN, 0, cut));
+        site.send(key.source(), new MoveResponse(key.move(), 0, Incarnation.UNKNOWN, 0, cut));
     }
 }

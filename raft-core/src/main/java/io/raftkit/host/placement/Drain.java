@@ -11,12 +11,15 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -25,14 +28,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves all replicas of a host, a few at a time. A move that fails does not stop the others. */
+/**
+ * Moves all replicas of a host, a few at a time. A replica that one target refuses goes to the next. A move that fails
+ * otherwise does not stop the others.
+ */
 final class Drain {
     private static final Logger LOG = LoggerFactory.getLogger(Drain.class);
     private static final int MOVES_AT_A_TIME = 8;
     private static final int MAX_NAMED = 10;
 
     private final Site site;
-    private final Departures departures;
+    private final Moves moves;
     private final List<Endpoint> targets;
     private final Consumer<DrainProgress> listener;
     private final CompletableFuture<Void> result;
@@ -41,6 +47,9 @@ final class Drain {
 
     /** Targets that have not answered. Waiting for them again for each group would take hours. */
     private final Set<NodeId> silent = new HashSet<>();
+
+    /** For each group, the targets that have refused it, with their reasons. */
+    private final Map<GroupId, Map<NodeId, String>> refusals = new HashMap<>();
 
     private final Queue<DrainProgress> unreported = new ArrayDeque<>();
     private @Nullable Throwable firstFailure;
@@ -55,12 +64,12 @@ final class Drain {
      */
     Drain(
             Site site,
-            Departures departures,
+            Moves moves,
             List<Endpoint> targets,
             Consumer<DrainProgress> listener,
             CompletableFuture<Void> result) {
         this.site = site;
-        this.departures = departures;
+        this.moves = moves;
         this.targets = targets;
         this.listener = listener;
         this.result = result;
@@ -82,7 +91,7 @@ final class Drain {
 
     private void begin(GroupId group) {
         try {
-            Move move = departures.begin(group, choose(group));
+            Move move = moves.depart(group, choose(group), false);
             underWay++;
             var unused = move.result()
                     .whenComplete((nothing, failure) -> site.loop().execute(() -> ended(group, move, failure)));
@@ -92,29 +101,34 @@ final class Drain {
     }
 
     /**
-     * Continues an unfinished move if there is one. Otherwise the order of the targets depends only on the names, so
+     * Continues an unfinished move if there is one. Otherwise the order of the targets depends on the names, so
      * that a repeated drain finds an empty replica that was created for it. An outgoing voter counts as no member: a
      * restart may take this host back to a joint configuration that the earlier drain saw ended.
      */
     private Endpoint choose(GroupId group) {
-        Configuration members =
-                departures.running(group).node().monitor().status().configuration();
-        boolean isReplaced = Move.member(members, site.settings().id()).isEmpty();
+        Configuration members = site.running(group).node().monitor().status().configuration();
+        boolean isReplaced = members.member(site.settings().id()).isEmpty();
+        Map<NodeId, String> refused = refusals.getOrDefault(group, Map.of());
         List<Endpoint> ranked = targets.stream()
-                .sorted(Comparator.comparingLong(target -> rank(group, target.id())))
+                .filter(target -> !refused.containsKey(target.id()))
+                .sorted(Comparator.comparing((Endpoint target) -> moves.wasSilent(target.id()))
+                        .thenComparingLong(target -> rank(group, target.id())))
                 .toList();
         Optional<Endpoint> begun = ranked.stream()
-                .filter(target -> Move.member(members, target.id())
+                .filter(target -> members.member(target.id())
                         .map(Member::suffrage)
                         .filter(suffrage -> isReplaced || suffrage == Suffrage.OBSERVER)
                         .isPresent())
                 .findFirst();
         return begun.or(() -> ranked.stream()
-                        .filter(target -> Move.member(members, target.id()).isEmpty() && !silent.contains(target.id()))
+                        .filter(target -> members.member(target.id()).isEmpty() && !silent.contains(target.id()))
                         .findFirst())
                 .filter(target -> isReplaced || !silent.contains(target.id()))
-                .orElseThrow(() -> new InvalidRequestException("group " + group + " has no target: each of " + targets
-                        + " is a member of it already, or does not answer"));
+                .orElseThrow(() -> new InvalidRequestException(
+                        !refused.isEmpty()
+                                ? String.join("; ", refused.values())
+                                : "group " + group + " has no target: each of " + targets
+                                        + " is a member of it already, or does not answer"));
     }
 
     private static long rank(GroupId group, NodeId target) {
@@ -127,10 +141,14 @@ final class Drain {
         underWay--;
         if (failure == null) {
             unreported.add(new DrainProgress(group, move.target().id(), ++moved, total));
+        } else if (move.hasEnded(Note.State.REFUSED)) {
+            refusals.computeIfAbsent(group, any -> new TreeMap<>())
+                    .put(move.target().id(), String.valueOf(failure.getMessage()));
+            waiting.add(group);
         } else {
             failed(failure);
         }
-        if (move.isTargetSilent()) {
+        if (move.hasEnded(Note.State.SILENT)) {
             silent.add(move.target().id());
         }
         proceed();
@@ -167,7 +185,7 @@ final class Drain {
         String why = firstFailure == null
                 ? "They were created meanwhile"
                 : "The first failure: " + firstFailure.getMessage();
-        if (!silent.isEmpty()) { // the next drain would choose them for the same groups
+        if (!silent.isEmpty()) {
             why += ". If one of " + new TreeSet<>(silent) + " is dead, leave it out of the targets";
         }
         result.completeExceptionally(new OutcomeUnknownException(site.settings() + " has moved " + moved

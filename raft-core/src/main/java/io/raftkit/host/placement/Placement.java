@@ -1,34 +1,50 @@
 package io.raftkit.host.placement;
 
 import io.raftkit.consensus.HostMessage;
+import io.raftkit.deployment.Step;
 import io.raftkit.error.ConfigurationConflictException;
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.host.GroupPlan;
+import io.raftkit.host.HostDirectory;
 import io.raftkit.host.HostSettings;
+import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
 import io.raftkit.host.wire.SharedTransport;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.DrainProgress;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.RiskSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Passes calls and messages from any thread to the loop that balances leaders and moves replicas. */
-public final class Placement implements SharedTransport.Listener, Replicas.Observer {
+public final class Placement implements SharedTransport.Listener, Replicas.Observer, RiskSource {
     /** Further messages are dropped; their senders repeat them. */
     private static final int MAX_WAITING_MESSAGES = 10_000;
 
     private final Site site;
-    private final Departures departures;
+    private final Marks marks;
+    private final Moves moves;
+    private final Discards discards;
+    private final ProvisionalReplicas provisional;
+    private final BooleanSupplier isDiskFull;
     private final Arrivals arrivals;
     private final LeaderBalance balance;
 
@@ -39,24 +55,41 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     private final AtomicInteger waitingMessages = new AtomicInteger();
     private volatile boolean isClosed;
 
-    /** The result of the last drain. Used on the loop. */
-    private CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
+    /** The result of the last drain. Set on the loop. */
+    private volatile CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
 
     /**
      * Creates the placement of a host.
      *
      * @param setup asks the application to set up a group that moves here; throws if it refuses
      */
-    public Placement(HostSettings settings, Replicas replicas, Function<GroupId, GroupPlan> setup) {
+    public Placement(
+            HostSettings settings,
+            Replicas replicas,
+            Function<GroupId, GroupPlan> setup,
+            @Nullable HostDirectory directory,
+            BooleanSupplier isDiskFull) {
         EventLoop loop = replicas.shared().ownLoops().open(settings.id() + "-placement");
-        this.site = new Site(settings, replicas, loop, settings.newRandom());
-        this.departures = new Departures(site);
-        this.arrivals = new Arrivals(site, setup, () -> !drained.isDone());
-        this.balance = new LeaderBalance(site, group -> isClosed || !drained.isDone() || departures.contains(group));
+        this.site = new Site(settings, replicas, loop, settings.newRandom(), this);
+        this.isDiskFull = isDiskFull;
+        this.marks = new Marks(site, directory == null ? null : directory.root());
+        this.moves = new Moves(site);
+        this.discards = new Discards(site, moves);
+        this.provisional = new ProvisionalReplicas(site, marks, discards);
+        this.arrivals = new Arrivals(
+                site,
+                setup,
+                this::objection,
+                (move, replica) -> moves.order(move).ifPresent(order -> provisional.offered(order, replica)));
+        this.balance = new LeaderBalance(site, group -> isClosed || isDrained() || moves.isLeaving(group));
     }
 
     /** Call this after the stored groups have started. */
     public void start() {
+        List<Note.Order> unfinished = marks.read();
+        if (!unfinished.isEmpty()) {
+            site.loop().execute(() -> unfinished.forEach(provisional::watch));
+        }
         site.replicas().observe(this);
         site.transport().listen(this);
         site.loop().execute(balance::start);
@@ -66,7 +99,8 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     public void received(NodeId from, HostMessage message) {
         boolean isOurs = message instanceof HostMessage.Leading
                 || message instanceof HostMessage.MoveRequest
-                || message instanceof HostMessage.MoveResponse;
+                || message instanceof HostMessage.MoveResponse
+                || message instanceof HostMessage.Placing;
         if (isOurs && !isClosed && waitingMessages.get() < MAX_WAITING_MESSAGES) {
             waitingMessages.incrementAndGet();
             site.loop().execute(() -> dispatch(from, message));
@@ -78,10 +112,99 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         if (message instanceof HostMessage.Leading leading) {
             balance.received(from, leading);
         } else if (message instanceof HostMessage.MoveRequest request) {
-            arrivals.received(from, request);
+            if (discards.cancel(request.group())) {
+                arrivals.received(from, request);
+            }
         } else if (message instanceof HostMessage.MoveResponse response) {
-            departures.received(from, response);
+            moves.received(from, response);
+        } else if (message instanceof HostMessage.Placing placing) {
+            Notes.decode(placing.content()).ifPresent(note -> dispatch(from, note));
         }
+    }
+
+    private void dispatch(NodeId from, Note note) {
+        if (note instanceof Note.Order order) {
+            moves.received(from, order);
+        } else if (note instanceof Note.Question question) {
+            discards.received(from, question);
+        } else if (note instanceof Note.Report report) {
+            moves.received(from, report);
+            discards.received(report);
+            provisional.received(report);
+        }
+    }
+
+    /** Why this host does not take a replica. For the sign of the move's number, see {@link Note.Order}. */
+    private Optional<String> objection(HostMessage.MoveRequest request) {
+        if (!drained.isDone()) {
+            return Optional.of("it is being drained");
+        }
+        if (isDrained() && request.move() > 0) {
+            return Optional.of("it is drained: " + undrainAdvice());
+        }
+        if (moves.isLeaving(request.group())) {
+            return Optional.of("its replica of that group is moving away");
+        }
+        return isDiskFull.getAsBoolean() ? Optional.of("its disk is full") : Optional.empty();
+    }
+
+    private String undrainAdvice() {
+        return "to use it again, run 'raftkit host undrain " + site.id() + "', or call undrain()";
+    }
+
+    public boolean isDrained() {
+        return marks.isDrained();
+    }
+
+    /** How many more replicas this host takes, unless it is drained. */
+    public int room() {
+        return isDiskFull.getAsBoolean() ? 0 : site.replicas().room();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        if (!isDrained() || !drained.isDone() || site.replicas().stored().isEmpty()) {
+            return List.of();
+        }
+        return List.of(new Risk(
+                Risk.Kind.SETUP,
+                site.settings() + " is marked as drained, but has replicas. Complete the drain before you stop it; "
+                        + undrainAdvice()));
+    }
+
+    public CompletableFuture<Void> run(Step.Move step) {
+        boolean isRepair = step.source().equals(step.target().id());
+        return submit(
+                answer -> moves.begin(replica(step.group(), step.cluster()), step.source(), step.target(), isRepair)
+                        .result());
+    }
+
+    public CompletableFuture<Void> run(Step.Add step) {
+        return submit(answer -> moves.begin(replica(step.group(), step.cluster()), null, step.target(), false)
+                .result());
+    }
+
+    public CompletableFuture<Void> run(Step.Discard step) {
+        return submit(answer -> discards.begin(step));
+    }
+
+    public CompletableFuture<Void> run(Step.MarkDrained step) {
+        return submit(answer -> {
+            if (!step.isDrained()) {
+                drained.completeExceptionally(new ConfigurationConflictException(
+                        "the drain of " + site.settings() + " was ended by an undrain"));
+            }
+            return marks.setDrained(step.isDrained());
+        });
+    }
+
+    private Replica replica(GroupId group, ClusterId cluster) {
+        Replica replica = site.running(group);
+        if (!replica.status().configuration().clusterId().equals(cluster)) {
+            throw new InvalidRequestException("the replica of group " + group + " on " + site.settings()
+                    + " does not belong to cluster " + cluster + ": ask the host of a member");
+        }
+        return replica;
     }
 
     @Override
@@ -94,7 +217,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         if (target.id().equals(site.settings().id())) {
             throw new IllegalArgumentException(site.settings() + " cannot move group " + group + " to itself");
         }
-        return submit(answer -> departures.begin(group, target).result());
+        return submit(answer -> moves.depart(group, target, true).result());
     }
 
     /** See {@code RaftHost.drain}. */
@@ -112,8 +235,11 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
             CompletableFuture<Void> result = new CompletableFuture<>();
             drained = result;
             var unused = answer.whenComplete((nothing, failure) -> result.cancel(false));
-            new Drain(site, departures, others, progress, result).proceed();
-            return result;
+            CompletableFuture<Void> marked = marks.setDrained(true);
+            var ignored = marked.whenComplete(
+                    (nothing, failure) -> new Drain(site, moves, others, progress, result).proceed());
+            // A disk that was too full for the mark has space after the drain.
+            return result.thenCompose(done -> marked.exceptionallyCompose(failure -> marks.setDrained(true)));
         });
     }
 
@@ -134,12 +260,18 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
                                 .executeApart(
                                         failure == null
                                                 ? () -> answer.complete(null)
-                                                : () -> answer.completeExceptionally(failure)));
+                                                : () -> answer.completeExceptionally(cause(failure))));
             } catch (RuntimeException e) {
                 site.loop().executeApart(() -> answer.completeExceptionally(e));
             }
         });
         return answer;
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException
+                ? Objects.requireNonNullElse(failure.getCause(), failure)
+                : failure;
     }
 
     /** Takes over no more leaders and replicas, and fails the moves of the application. */

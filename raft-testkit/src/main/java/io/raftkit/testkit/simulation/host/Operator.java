@@ -10,8 +10,10 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.observation.Violation;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -54,6 +56,7 @@ final class Operator {
     private final Deployment deployment;
     private final SplittableRandom random;
     private final List<Transfer> transfers = new ArrayList<>();
+    private final Set<SimulatedHost> drained = new HashSet<>();
 
     /** The replicas that are to be removed and created again. */
     private final List<SimulatedReplica> replaced = new ArrayList<>();
@@ -163,6 +166,7 @@ final class Operator {
             List<SimulatedHost> others =
                     deployment.hosts().stream().filter(other -> other != host).toList();
             transfers.add(new Transfer(host, groups, others, true));
+            drained.add(host);
         }
     }
 
@@ -171,10 +175,21 @@ final class Operator {
         for (SimulatedHost host : deployment.hosts()) {
             removeUnwanted(host);
             startWanted(host);
+            undrain(host);
         }
         replaced.removeIf(replica -> !replica.group().replicas().containsValue(replica));
         deployment.groups().forEach(this::removeLostMember);
         List.copyOf(transfers).forEach(this::ask);
+    }
+
+    /** A host whose drain is over goes back into service. */
+    private void undrain(SimulatedHost host) {
+        if (drained.contains(host)
+                && host.isActive()
+                && host.raft().isDrained()
+                && transfers.stream().noneMatch(transfer -> transfer.isDrain && transfer.source == host)) {
+            var unused = host.raft().undrain();
+        }
     }
 
     private void removeUnwanted(SimulatedHost host) {

@@ -1,0 +1,141 @@
+package io.raftkit.host.placement;
+
+import io.raftkit.consensus.HostMessage.MoveResponse;
+import io.raftkit.error.ConfigurationConflictException;
+import io.raftkit.host.Replica;
+import io.raftkit.host.placement.Note.Order;
+import io.raftkit.host.placement.Note.Report;
+import io.raftkit.host.placement.Note.State;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Suffrage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The moves that this host has begun, at most one for each group, and those that it would drive as a leader. */
+final class Moves {
+    /** Further orders of other hosts are dropped; their senders repeat them. */
+    private static final int MAX_DRIVERS = 100_000;
+
+    private final Site site;
+    private final Map<GroupId, Move> byGroup = new HashMap<>();
+    private final Map<Long, Move> byNumber = new HashMap<>();
+    private final Map<Long, Driver> drivers = new HashMap<>();
+    private final Set<NodeId> silent = new HashSet<>();
+
+    Moves(Site site) {
+        this.site = site;
+    }
+
+    /** Moves this host's replica, and deletes it. */
+    Move depart(GroupId group, Endpoint target, boolean mayBeDrained) {
+        Move move = begin(site.running(group), site.id(), target, mayBeDrained);
+        move.deleteSource();
+        return move;
+    }
+
+    /**
+     * Begins a move, or returns the same one if it is under way.
+     *
+     * @param source null to add a voter
+     * @param mayBeDrained whether the target takes the replica even if it is drained
+     */
+    Move begin(Replica replica, @Nullable NodeId source, Endpoint target, boolean mayBeDrained) {
+        GroupId group = replica.group();
+        Configuration members = replica.status().configuration();
+        long number = mayBeDrained ? -site.nonce() : site.nonce();
+        Order order = new Order(
+                number,
+                group,
+                members.clusterId(),
+                source == null ? null : members.member(source).orElseGet(() -> absent(source, target, members)),
+                Member.joining(target, Suffrage.OBSERVER),
+                members.endpoints(),
+                false,
+                true);
+        Move present = byGroup.get(group);
+        if (present != null) {
+            boolean isSameSource = source == null
+                    ? present.order().source() == null
+                    : present.order().isFrom(source);
+            if (!isSameSource || !present.target().equals(target)) {
+                throw new ConfigurationConflictException(order.failure("it is moving to " + present.target()));
+            }
+            return present;
+        }
+        Move move = new Move(site, replica, driver(order));
+        byGroup.put(group, move);
+        byNumber.put(number, move);
+        var unused = move.result().whenComplete((nothing, failure) -> {
+            byGroup.remove(group);
+            byNumber.remove(number);
+            if (move.hasEnded(State.SILENT)) {
+                silent.add(target.id());
+            }
+        });
+        move.start();
+        return move;
+    }
+
+    /** An earlier move may have given the suffrage of this source to the target. */
+    private static Member absent(NodeId source, Endpoint target, Configuration members) {
+        Suffrage suffrage = members.member(target.id()).map(Member::suffrage).orElse(Suffrage.VOTER);
+        return Member.joining(new Endpoint(source, "unknown"), suffrage);
+    }
+
+    private Driver driver(Order order) {
+        return drivers.computeIfAbsent(order.number(), number -> {
+            Driver driver = new Driver(site, order);
+            site.loop().execute(() -> driver.tick(() -> drivers.remove(number)));
+            return driver;
+        });
+    }
+
+    /** Whether a move has failed because this target did not answer, and it is still not connected. */
+    boolean wasSilent(NodeId target) {
+        return silent.contains(target) && !site.transport().isHost(target);
+    }
+
+    /** Whether this host has asked to give up its replica. */
+    boolean isLeaving(GroupId group) {
+        Move move = byGroup.get(group);
+        return move != null && move.order().isFrom(site.id()) && !move.order().isRepair();
+    }
+
+    /** Whether a move may still make this replica a member. */
+    boolean adds(Incarnation replica) {
+        return drivers.values().stream().anyMatch(driver -> driver.adds(replica));
+    }
+
+    /** The order of a move, if this host has received it. */
+    Optional<Order> order(long number) {
+        return Optional.ofNullable(drivers.get(number)).map(Driver::order);
+    }
+
+    void received(NodeId from, Order order) {
+        if (drivers.size() < MAX_DRIVERS || drivers.containsKey(order.number())) {
+            driver(order).received(from, order);
+        }
+    }
+
+    void received(NodeId from, Report report) {
+        Driver driver = drivers.get(report.number());
+        if (driver != null && report.state().isFinal()) {
+            driver.ended(report);
+        }
+        Optional.ofNullable(byNumber.get(report.number())).ifPresent(move -> move.received(from, report));
+    }
+
+    void received(NodeId from, MoveResponse response) {
+        Optional.ofNullable(drivers.get(response.move())).ifPresent(driver -> driver.received(from, response));
+        Optional.ofNullable(byNumber.get(response.move())).ifPresent(move -> move.received(from, response));
+    }
+}
