@@ -132,7 +132,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
                     "its replicas do not run, or wait for different or absent members: start them,"
                             + " or delete them with 'raftkit group remove'");
         } else if (lacking.isEmpty()) {
-            plan.await(group.name(), "it has not begun: its hosts must reach each other, without neverBootstrap");
+            plan.await(group.name(), "it begins when its hosts reach each other, unless they have neverBootstrap");
         } else {
             plan.add(creation(group.name(), members, lacking));
         }

@@ -71,8 +71,15 @@ final class Relocation {
         return voters.stream().filter(id -> !id.equals(host)).toList();
     }
 
+    /** If no replica knows a configuration: whether one waits for the host, or does not run and cannot tell. */
     boolean isMember(NodeId host) {
-        return configuration.concerns(host);
+        if (!configuration.members().isEmpty()) {
+            return configuration.concerns(host);
+        }
+        return group.replicas().values().stream()
+                .anyMatch(replica -> replica.status() == null
+                        || replica.firstMembers().stream()
+                                .anyMatch(each -> each.id().equals(host)));
     }
 
     boolean isOn(NodeId host) {
@@ -117,7 +124,8 @@ final class Relocation {
             plan.block(
                     name(),
                     "no majority of the voters answers with a replica: start their hosts, or if those"
-                            + " are lost for good, run 'raftkit group recover --lost HOST,..'");
+                            + " are lost for good, run 'raftkit group recover --lost HOST,..'."
+                            + " The rest of a deleted group needs 'raftkit group remove NAME --host HOST'");
         } else if (!isSettled()) {
             plan.await(name(), group.leader().isEmpty() ? "it has no leader" : "its leader or members are changing");
         } else {

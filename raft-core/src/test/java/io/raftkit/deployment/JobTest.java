@@ -146,6 +146,15 @@ class JobTest {
     }
 
     @Test
+    void halfCreatedGroupThatWaitsForADeadHostFailsItsReplacement() {
+        hosts.interrupt(new CreateGroups("h", 1, 5), 1);
+        NodeId dead = hosts.disk(N1).containsKey(GroupId.of("h-0")) ? N2 : N1;
+        hosts.down.add(dead);
+
+        fails(new ReplaceHosts(List.of(dead), List.of()), "group h-0: no replica has begun");
+    }
+
+    @Test
     void interruptedMoveKeepsItsTarget() {
         hosts.commit(
                 FIRST, hosts.configuration(FIRST).with(hosts.arrive(FIRST, N5).with(Suffrage.OBSERVER)));

@@ -20,7 +20,7 @@ class RandomDeploymentsTest {
     private int replicas;
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("raftkit.seeds", 30));
+        return IntStream.range(0, Integer.getInteger("raftkit.deployments", 30));
     }
 
     @ParameterizedTest
