@@ -9,6 +9,7 @@ import io.raftkit.spi.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /** A transport that loses the messages which the test chooses, and can send messages again. */
@@ -18,7 +19,7 @@ final class Tap implements Transport {
     private final Transport transport;
     private final Predicate<Message> isKept;
     private final List<Sent> kept = new ArrayList<>();
-    private Predicate<Message> isLost = message -> false;
+    private BiPredicate<NodeId, Message> isLost = (to, message) -> false;
 
     Tap(Transport transport, Predicate<Message> isKept) {
         this.transport = transport;
@@ -26,7 +27,11 @@ final class Tap implements Transport {
     }
 
     void lose(Predicate<Message> messages) {
-        isLost = messages;
+        isLost = (to, message) -> messages.test(message);
+    }
+
+    void loseTo(NodeId receiver, Predicate<Message> messages) {
+        isLost = (to, message) -> to.equals(receiver) && messages.test(message);
     }
 
     /** The kept messages, including lost ones. */
@@ -39,11 +44,16 @@ final class Tap implements Transport {
     }
 
     @Override
+    public boolean knowsMessage(Message message) {
+        return transport.knowsMessage(message);
+    }
+
+    @Override
     public void send(NodeId to, Envelope envelope) {
         if (isKept.test(envelope.message())) {
             kept.add(new Sent(to, envelope));
         }
-        if (!isLost.test(envelope.message())) {
+        if (!isLost.test(to, envelope.message())) {
             transport.send(to, envelope);
         }
     }

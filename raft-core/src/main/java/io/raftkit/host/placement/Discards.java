@@ -94,7 +94,9 @@ final class Discards {
 
     private void answer(NodeId to, Question question, NodeStatus status) {
         long index = status.configurationIndex();
-        if (status.configuration().concerns(to)) { // with another incarnation, it waits to be re-added
+        boolean replacesLostReplica =
+                question.isEmpty() && status.configuration().concerns(to);
+        if (replacesLostReplica || status.configuration().isOf(to, question.incarnation())) {
             site.send(to, new Report(question.number(), State.INVALID, index, "it is a member"));
         } else if (!moves.adds(question.incarnation())) {
             site.send(to, new Report(question.number(), State.DONE, index, ""));
@@ -111,7 +113,12 @@ final class Discards {
 
         Discard(Replica replica, Step.Discard step) {
             this.replica = replica;
-            this.question = new Question(site.nonce(), step.group(), step.cluster(), step.incarnation());
+            this.question = new Question(
+                    site.nonce(),
+                    step.group(),
+                    step.cluster(),
+                    step.incarnation(),
+                    replica.status().lastIndex() == 0);
             this.members = step.members();
         }
 

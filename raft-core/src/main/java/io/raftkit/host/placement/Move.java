@@ -152,6 +152,10 @@ final class Move {
                 state == State.OUTSIDE && !replica.status().configuration().concerns(from);
         if (!response.refusal().isEmpty()) {
             fail(State.REFUSED, refusal(from, response));
+        } else if (order.isRepair()
+                && response.applied() > 0
+                && !replica.status().configuration().isOf(from, response.incarnation())) {
+            fail(State.INVALID, from + " has an outdated replica, which must not vote again: remove that first");
         } else if (!response.incarnation().equals(Incarnation.UNKNOWN)) {
             order = order.with(
                     response.incarnation(), order.isProvisional() || (isNew && response.applied() == 0), true);

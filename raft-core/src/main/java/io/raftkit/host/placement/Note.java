@@ -59,7 +59,8 @@ sealed interface Note {
     }
 
     /** Asks whether the sender's replica is no member: {@link State#DONE} confirms that. */
-    record Question(long number, GroupId group, ClusterId cluster, Incarnation incarnation) implements Note {}
+    record Question(long number, GroupId group, ClusterId cluster, Incarnation incarnation, boolean isEmpty)
+            implements Note {}
 
     /**
      * Answers an order or a question.

@@ -32,7 +32,12 @@ final class Notes {
             lines.addAll(List.of(order.isProvisional(), order.isAwaited()));
         } else if (note instanceof Note.Question asked) {
             lines.addAll(List.of(
-                    "question", asked.number(), asked.group(), asked.cluster().value(), asked.incarnation()));
+                    "question",
+                    asked.number(),
+                    asked.group(),
+                    asked.cluster().value(),
+                    asked.incarnation(),
+                    asked.isEmpty()));
         } else if (note instanceof Note.Report report) {
             lines.addAll(List.of(
                     "report", report.number(), report.state(), report.index(), Endpoint.printable(report.reason())));
@@ -59,7 +64,8 @@ final class Notes {
                             number,
                             GroupId.of(lines.next()),
                             new ClusterId(uuid(lines)),
-                            new Incarnation(uuid(lines))));
+                            new Incarnation(uuid(lines)),
+                            Boolean.parseBoolean(lines.next())));
                 case "report" ->
                     Optional.of(new Note.Report(
                             number,

@@ -129,7 +129,7 @@ record Site(
                 () -> replicas.remove(replica, () -> {
                     NodeStatus status = replica.status();
                     if (status.configurationIndex() > removedBy
-                            && status.configuration().concerns(id())) {
+                            && status.configuration().isOf(id(), replica.node().incarnation())) {
                         throw new InvalidRequestException(
                                 keeps(replica.group(), "it is a member again. Start it if it does not run"));
                     }
