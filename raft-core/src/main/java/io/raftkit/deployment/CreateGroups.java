@@ -117,7 +117,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
                 ids.stream().filter(id -> !group.replicas().containsKey(id)).toList();
         if (!group.configuration().members().isEmpty()) {
             ids.stream()
-                    .filter(survey.hosts()::containsKey)
+                    .filter(id -> survey.hosts().containsKey(id))
                     .map(id -> whyNotServing(group, id))
                     .filter(reason -> !reason.isEmpty())
                     .findFirst()

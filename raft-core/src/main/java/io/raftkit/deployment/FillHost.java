@@ -36,7 +36,7 @@ public record FillHost(NodeId host) implements Goal {
                 finish(group, survey);
             } else if (!group.hasNamesake(host)) {
                 group.voters().stream()
-                        .filter(survey.hosts()::containsKey)
+                        .filter(id -> survey.hosts().containsKey(id))
                         .map(source -> new Offer(group, source, survey, planner, host))
                         .filter(offer -> offer.keepsZones)
                         .forEach(offer -> offers.computeIfAbsent(offer.source, id -> new PriorityQueue<>(Offer.ORDER))

@@ -102,7 +102,7 @@ final class Relocation {
     /** Whether a leader of the latest term has committed the configuration, and that is not joint. */
     boolean isSettled() {
         NodeStatus leader = group.leader()
-                .map(group.replicas()::get)
+                .map(id -> group.replicas().get(id))
                 .map(ReplicaFacts::status)
                 .orElse(null);
         return leader != null

@@ -79,7 +79,8 @@ class RandomDeploymentsTest {
 
         assertThat(tasks(goal)).isEmpty();
         for (Configuration group : hosts.groups.values()) {
-            List<String> zones = group.voters().stream().map(hosts.zones::get).toList();
+            List<String> zones =
+                    group.voters().stream().map(id -> hosts.zones.get(id)).toList();
             assertThat(zones)
                     .hasSize(replicas)
                     .allMatch(zone -> zone.isEmpty() || Collections.frequency(zones, zone) <= replicas / 2);
