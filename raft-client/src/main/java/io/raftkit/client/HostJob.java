@@ -62,7 +62,7 @@ public final class HostJob {
         servers.onClose(stop);
         var unused = work.handle((result, failure) ->
                 failure == null ? answer.complete(result) : answer.completeExceptionally(FailureCode.cause(failure)));
-        var alsoUnused = answer.whenComplete((result, failure) -> {
+        var unusedToo = answer.whenComplete((result, failure) -> {
             servers.forget(stop);
             work.cancel(false);
         });
