@@ -201,13 +201,7 @@ final class Operator {
     }
 
     private void startWanted(SimulatedHost host) {
-        for (SimulatedReplica replica : host.replicas().all()) {
-            if (host.isActive()
-                    && replica.node().isEmpty()
-                    && replica.closedUntil() <= deployment.time().now()) {
-                host.start(replica.origin());
-            }
-        }
+        host.startClosed();
         for (SimulatedReplica.Origin origin : host.replicas().wanted()) {
             if (host.isActive() && host.replicas().of(origin.group().id()).isEmpty()) {
                 calls.accept(host, () -> host.start(origin));

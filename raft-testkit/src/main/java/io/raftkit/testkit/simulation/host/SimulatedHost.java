@@ -38,6 +38,7 @@ public final class SimulatedHost implements Machine {
     private final StoredReplicas replicas;
     private HostDisk disk;
     private boolean isFull;
+    private boolean isDead;
     private CrashFileSystem files = CrashFileSystem.create();
     private long pausedUntil = Long.MIN_VALUE;
     private @Nullable HostProcess process;
@@ -133,10 +134,10 @@ public final class SimulatedHost implements Machine {
         return process == null ? 0 : process.backlog();
     }
 
-    /** Starts the host and its stored groups, if it is down. */
+    /** Starts the host and its stored groups, if it is down and not dead. */
     @Override
     public void start() {
-        if (process == null) {
+        if (process == null && !isDead) {
             deployment.note(id() + " starts");
             faults.userStoreOpened();
             limitDirectory();
@@ -147,6 +148,29 @@ public final class SimulatedHost implements Machine {
                 replicas.checkListed(raft());
             } else {
                 breakDown();
+            }
+        }
+    }
+
+    /** Cuts the power until {@link #revive}. */
+    void die() {
+        crash();
+        deployment.note(id() + " is dead");
+        isDead = true;
+    }
+
+    void revive() {
+        isDead = false;
+        start();
+    }
+
+    /** Starts the nodes that were closed for long enough. */
+    void startClosed() {
+        for (SimulatedReplica replica : replicas.all()) {
+            if (isActive()
+                    && replica.node().isEmpty()
+                    && replica.closedUntil() <= deployment.time().now()) {
+                start(replica.origin());
             }
         }
     }

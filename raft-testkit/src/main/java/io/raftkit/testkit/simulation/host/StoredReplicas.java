@@ -42,6 +42,8 @@ final class StoredReplicas {
     /** The groups that a move may create here. */
     private final Set<GroupId> invited = new HashSet<>();
 
+    private boolean areAllInvited;
+
     /** The group that the application is removing. */
     private @Nullable GroupId unwanted;
 
@@ -84,6 +86,15 @@ final class StoredReplicas {
     /** The application has asked to move a replica of the group to this host. */
     void invite(GroupId group) {
         invited.add(group);
+    }
+
+    /** Jobs may bring any group here, and take it away again. */
+    void inviteAll() {
+        areAllInvited = true;
+    }
+
+    private boolean isInvited(GroupId group) {
+        return areAllInvited || invited.contains(group);
     }
 
     /** Runs the application's call that removes a replica. */
@@ -143,7 +154,7 @@ final class StoredReplicas {
     private void created(GroupId id, Incarnation incarnation) {
         SimulatedReplica.Origin origin = wanted.remove(id);
         SimulatedGroup group = origin == null ? deployment.group(id) : origin.group();
-        if (origin == null && !invited.contains(id)) {
+        if (origin == null && !isInvited(id)) {
             report(group, REVIVED, "has created a replica, although the application has not asked for one");
         }
         if (!used.add(incarnation)) {
@@ -164,8 +175,7 @@ final class StoredReplicas {
                 .configuration()
                 .filter(committed -> committed.isVoter(host.id(), replica.incarnation()))
                 .isPresent();
-        boolean isOfMove =
-                replica.isMoving() || invited.contains(replica.group().id());
+        boolean isOfMove = replica.isMoving() || isInvited(replica.group().id());
         if (replica.hasRun() && !replica.group().id().equals(unwanted) && (isMember || !isOfMove)) {
             report(replica.group(), LOST, "removes " + (isMember ? "the replica of a voter" : "a replica unasked"));
         }
