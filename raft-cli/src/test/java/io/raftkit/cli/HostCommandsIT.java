@@ -13,6 +13,8 @@ import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.testkit.contract.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +51,9 @@ class HostCommandsIT {
     private String way = "--server";
     private Map<String, String> settings = Map.of();
 
+    /** If set, it replaces the other addresses. */
+    private @Nullable Path clusterFile;
+
     private static Stream<String> addresses() {
         return Stream.generate(() -> "127.0.0.1:" + LoopbackPorts.next()).limit(HOSTS);
     }
@@ -55,19 +62,36 @@ class HostCommandsIT {
         for (int number : numbers) {
             RaftServerBuilder builder = RaftServer.builder();
             settings.forEach(builder::set);
+            if (clusterFile == null) {
+                builder.members(IntStream.range(0, HOSTS)
+                                .mapToObj(i -> "n" + (i + 1) + members.get(i))
+                                .toArray(String[]::new))
+                        .http(http.get(number - 1))
+                        .clients(clients.get(number - 1));
+            } else {
+                builder.clusterFile(clusterFile);
+            }
             servers.put(
                     number,
                     builder.id("n" + number)
-                            .members(IntStream.range(0, HOSTS)
-                                    .mapToObj(i -> "n" + (i + 1) + members.get(i))
-                                    .toArray(String[]::new))
                             .directory(data(number))
                             .set("segmentBytes", "256KiB")
                             .groups(group -> group.stateMachine(new Counter()))
-                            .http(http.get(number - 1))
-                            .clients(clients.get(number - 1))
                             .start());
         }
+    }
+
+    private void startWithHttpOnlyAtN1() throws IOException {
+        String nodes = IntStream.range(0, HOSTS)
+                .mapToObj(i -> "'n%1$d': {'id': 'n%1$d', 'addr': '%2$s', 'clients': '%3$s'%4$s}"
+                        .formatted(
+                                i + 1,
+                                members.get(i).substring(1),
+                                clients.get(i),
+                                i == 0 ? ", 'http': '" + http.get(0) + "'" : ""))
+                .collect(Collectors.joining(",", "{", "}"));
+        clusterFile = Files.writeString(directory.resolve("cluster.json"), nodes.replace('\'', '"'));
+        start(1, 2, 3);
     }
 
     private Path data(int number) {
@@ -330,5 +354,83 @@ class HostCommandsIT {
         assertThat(run("status", "--json").output()).contains("\"version\" : \"" + version);
         assertThat(fails(run("status", "--ignore-problems"))).contains("needs --group");
         assertThat(Tool.run("--version").output()).isEqualToIgnoringNewLines("raftkit " + version);
+    }
+
+    @Test
+    void commandsForAllGroupsFindHostsWithoutHttpAndFailWhileOneIsSilent() throws IOException {
+        startWithHttpOnlyAtN1();
+        create("near", 1);
+        create("far", 3);
+        succeeds(await("(?s)n2 +0 .*n3 +1 .*2 groups, none with trouble", "status", "--ignore-risks"));
+        assertThat(fails(run("backup", directory.resolve("some"), "--all-groups")))
+                .contains("1 of 2", "use --client");
+
+        server(3).close();
+        for (String option : List.of("--server", "--client")) {
+            way = option;
+            for (String command : List.of("status --ignore-risks", "group list", "group repair n1")) {
+                assertThat(fails(run((Object[]) command.split(" ")))).contains("n3 has not answered", "--without n3");
+                succeeds(run((Object[]) (command + " --without n3").split(" ")));
+            }
+            assertThat(fails(run("backup", directory.resolve("a" + way), "--all-groups")))
+                    .contains("--without n3");
+            succeeds(run("backup", directory.resolve("b" + way), "--all-groups", "--without", "n3"));
+        }
+    }
+
+    @Test
+    void emptyHostIsRepairedThroughItsOwnHttpPort() throws Exception {
+        startWithHttpOnlyAtN1();
+        create("a", 1, 2, 3);
+        await("1 group, none with trouble", "status");
+        server(1).host().remove(GroupId.of("a"));
+        await("a +n[23] .*n1 is a member, but has no replica", "status");
+
+        CompletableFuture<Tool> repair = CompletableFuture.supplyAsync(() -> run("group", "repair", "n1"));
+        await("has lost its data", "status");
+        // The leader would re-add it only after a minute.
+        succeeds(Tool.run("member", "remove", "n1", "--group", "a", "--client", "n2=" + clients.get(1)));
+
+        assertThat(succeeds(repair.get())).contains("n1 has rejoined 1 group");
+        assertThat(add(1, "a")).isEqualTo(1);
+    }
+
+    @Test
+    void noCommandChoosesBetweenTwoClustersOfOneName() throws IOException {
+        startWithHttpOnlyAtN1();
+        create("a", 1);
+        create("a", 2);
+        assertThat(add(1, "a") + add(2, "a")).isEqualTo(2);
+        RaftNode stopped = server(2).host().node(GroupId.of("a")).orElseThrow();
+        String other = stopped.status().configuration().clusterId() + " on n2";
+        stopped.close();
+
+        for (String option : List.of("--server", "--client")) {
+            way = option;
+            assertThat(List.of(
+                            run("status"),
+                            run("backup", directory.resolve("all" + way), "--all-groups"),
+                            run("backup", directory.resolve("one" + way), "--group", "a"),
+                            run("version", "confirm", 0, "--all-groups"),
+                            run("group", "join", "a", "n3"),
+                            run("group", "create", "a", "--members", "n1"),
+                            run("group", "remove", "a", "--yes")))
+                    .allSatisfy(tool -> assertThat(fails(tool)).contains("different clusters have the name a", other));
+        }
+        succeeds(run("group", "remove", "a", "--host", "n2", "--yes"));
+        succeeds(run("status", "--ignore-risks"));
+    }
+
+    @Test
+    void creationThatIsRepeatedWithOtherMembersIsRefused() throws IOException {
+        startWithHttpOnlyAtN1();
+        server(1).host().group("a").members(List.of(endpoint(1), endpoint(3))).start();
+
+        assertThat(fails(run("group", "create", "a", "--members", "n1"))).contains("waits for its first members");
+        way = "--client";
+        assertThat(fails(run("group", "create", "a", "--members", "n1,n2"))).contains("waits for its first members");
+        assertThat(server(2).host().stored()).isEmpty();
+        succeeds(run("group", "create", "a", "--members", "n3,n1"));
+        assertThat(add(1, "a")).isEqualTo(1);
     }
 }

@@ -57,7 +57,6 @@ final class HostsSummary {
                 + (troubled.isEmpty() ? "none" : troubled.size()) + " with trouble"
                 + (degraded == 0 ? "" : ", " + degraded + " with a member that does not answer"));
         if (!troubled.isEmpty()) {
-            options.progress("");
             table(deployment, troubled.subList(0, Math.min(troubled.size(), MAX_GROUPS)))
                     .toString()
                     .lines()
