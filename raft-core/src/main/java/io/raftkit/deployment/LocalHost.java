@@ -29,6 +29,6 @@ public abstract class LocalHost {
     /** The members with which a running replica was told to begin a group; none if it joins one. */
     public abstract List<Endpoint> firstMembers(GroupId group);
 
-    /** Does not block. */
+    /** Does not block, except for {@link Step.Create}: the threads of its callers share their syncs. */
     public abstract CompletableFuture<Void> run(Step step);
 }

@@ -10,8 +10,10 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,6 +54,7 @@ final class HostsSummary {
         hosts.annotate(VersionSummary.ofHosts(document.path("hosts")) + RiskSummary.note(allRisks));
         document.set("troubled", json(deployment, troubled));
         options.print(document, hosts);
+        placement(survey).forEach(options::progress);
         options.progress("");
         options.progress(count(deployment.groups().size(), "group") + ", "
                 + (troubled.isEmpty() ? "none" : troubled.size()) + " with trouble"
@@ -75,6 +78,26 @@ final class HostsSummary {
                 && (ignoresRisks || !RiskSummary.hasAlarm(allRisks));
     }
 
+    /** The zones, if any host names one, and the drained hosts. */
+    private static List<String> placement(Survey survey) {
+        boolean hasZones =
+                survey.hosts().values().stream().anyMatch(host -> !host.zone().isEmpty());
+        Map<String, List<NodeId>> byLabel = new TreeMap<>();
+        survey.hosts().forEach((id, host) -> {
+            if (hasZones) {
+                byLabel.computeIfAbsent(
+                                host.zone().isEmpty() ? "no zone" : "zone " + host.zone(), label -> new ArrayList<>())
+                        .add(id);
+            }
+            if (host.isDrained()) {
+                byLabel.computeIfAbsent("drained", label -> new ArrayList<>()).add(id);
+            }
+        });
+        return byLabel.entrySet().stream()
+                .map(each -> each.getKey() + ": " + Deployment.names(each.getValue()))
+                .toList();
+    }
+
     /** Adds the row of a host, and returns it as JSON. */
     private static ObjectNode add(Survey survey, NodeId id, long memberships, Table table) {
         ObjectNode view = Cluster.JSON.createObjectNode();
@@ -90,6 +113,7 @@ final class HostsSummary {
             view.put("replicas", host.replicas().size()).put("leaders", leaders).put("troubled", troubled);
             view.put("reason", "");
             if (host.knowsSteps()) {
+                view.put("zone", host.zone()).put("drained", host.isDrained());
                 view.put("version", host.context().version()).set("risks", RiskSummary.json(risks));
             }
             table.add(id, host.replicas().size(), leaders, troubled, RiskSummary.problem("", risks));
