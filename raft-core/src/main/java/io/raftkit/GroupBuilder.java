@@ -49,6 +49,8 @@ public final class GroupBuilder {
     /** Whether the host's {@code groups(..)} has set the stores, and so can create them again. */
     private boolean hasStoresOfSetup;
 
+    private boolean isOfSetup;
+
     GroupBuilder(RaftHost host, HostSettings settings, GroupId group) {
         this.host = host;
         this.settings = settings;
@@ -251,7 +253,7 @@ public final class GroupBuilder {
     }
 
     private GroupPlan storesToFill() {
-        if (!(log instanceof GroupPlan.Given || snapshots instanceof GroupPlan.Given)) {
+        if (!plan().hasGivenStores()) {
             return plan();
         }
         if (!hasStoresOfSetup) {
@@ -266,6 +268,7 @@ public final class GroupBuilder {
     void setUpBy(Consumer<GroupBuilder> setup) {
         setup.accept(this);
         hasStoresOfSetup = true;
+        isOfSetup = hasStateMachine();
     }
 
     boolean hasStateMachine() {
@@ -276,7 +279,7 @@ public final class GroupBuilder {
         if (stateMachine == null) {
             throw new IllegalStateException("group " + group + " needs stateMachine(..): set it before start()");
         }
-        return new GroupPlan(group, members, stateMachine, log, snapshots, this::assemble, null, onRemoval);
+        return new GroupPlan(group, members, stateMachine, log, snapshots, this::assemble, null, onRemoval, isOfSetup);
     }
 
     private NodeRuntime assemble(FirstMembers first, ReplicaPorts ports) {

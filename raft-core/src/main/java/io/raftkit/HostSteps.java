@@ -18,8 +18,10 @@ final class HostSteps extends LocalHost {
     private final RaftHost host;
 
     private final Replicas replicas;
+    private final RecoverySteps recovery;
 
-    HostSteps(RaftHost host, Replicas replicas) {
+    HostSteps(RaftHost host, Replicas replicas, RecoverySteps recovery) {
+        this.recovery = recovery;
         this.replicas = replicas;
         this.host = host;
     }
@@ -37,14 +39,21 @@ final class HostSteps extends LocalHost {
         }
         NodeHealth health = replica.node().monitor().health();
         return new ReplicaFacts(
-                group,
-                replica.node().incarnation(),
-                health.isLive() ? replica.node().monitor().status() : null,
-                health.reason());
+                        group,
+                        replica.node().incarnation(),
+                        health.isLive() ? replica.node().monitor().status() : null,
+                        health.reason())
+                .withLastTerm(replica.node().monitor().lastTerm());
     }
 
     @Override
     public CompletableFuture<Void> run(Step step) {
+        if (step instanceof Step.Recover recover) {
+            return recovery.recover(recover);
+        }
+        if (step instanceof Step.SetAside aside) {
+            return recovery.setAside(aside);
+        }
         return CompletableFuture.failedFuture(new InvalidRequestException(host.id() + " cannot run " + step));
     }
 }

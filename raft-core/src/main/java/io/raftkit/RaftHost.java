@@ -82,7 +82,7 @@ public final class RaftHost implements AutoCloseable {
         replicas.shared().transport().listen(missing);
         riskSources.addAll(List.of(replicas.shared(), missing));
         Optional.ofNullable(ports.directory()).ifPresent(riskSources::add);
-        this.steps = new HostSteps(this, replicas);
+        this.steps = new HostSteps(this, replicas, new RecoverySteps(settings, replicas, this::arriving));
     }
 
     /** Creates a builder without settings. */

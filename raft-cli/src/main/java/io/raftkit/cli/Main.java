@@ -2,6 +2,7 @@ package io.raftkit.cli;
 
 import io.raftkit.cli.backup.BackupCommand;
 import io.raftkit.cli.backup.RecoverCommand;
+import io.raftkit.cli.backup.RecoverGroupsCommand;
 import io.raftkit.cli.backup.RestoreCommand;
 import io.raftkit.cli.backup.RestoreGroupsCommand;
 import io.raftkit.cli.backup.SnapshotCommand;
@@ -93,7 +94,9 @@ public final class Main {
                 .addSubcommand(new MemberCommand())
                 .addSubcommand(new LeaderCommand())
                 .addSubcommand(new VersionCommand())
-                .addSubcommand(new CommandLine(new GroupCommand()).addSubcommand(new RestoreGroupsCommand()))
+                .addSubcommand(new CommandLine(new GroupCommand())
+                        .addSubcommand(new RestoreGroupsCommand())
+                        .addSubcommand(new RecoverGroupsCommand()))
                 .addSubcommand(new DrainCommand())
                 .addSubcommand(new LockCommand())
                 .addSubcommand(new BackupCommand())

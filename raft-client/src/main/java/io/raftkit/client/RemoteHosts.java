@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.Operation;
+import io.raftkit.client.admin.Uploads;
 import io.raftkit.client.call.AddressBook;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.HostCensus;
@@ -16,6 +17,9 @@ import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.HostReports;
 import io.raftkit.client.protocol.Requests;
+import io.raftkit.deployment.Job;
+import io.raftkit.deployment.RecoverGroups;
+import io.raftkit.deployment.RestoreGroups;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -23,6 +27,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Snapshot;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -30,7 +35,10 @@ import java.io.InterruptedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -159,6 +167,45 @@ public final class RemoteHosts {
         }
         Bytes description = backup.snapshot().encode();
         await(place(host, Requests.of(Operation.RESTORE_GROUP, group.value(), 0, description)));
+    }
+
+    /**
+     * A job that restores groups, each as a new cluster. It changes nothing if another group has one of the names. A
+     * group that has begun with the same backup keeps its later writes, and gets the voters that it lacks.
+     *
+     * @param backups {@code Backups.groupsIn} of raft-server has those of a directory
+     * @param replicas of each group; 0 for its former voters, or as many other hosts if one is gone or drained
+     * @throws IOException if a backup cannot be opened
+     */
+    public HostJob restoreGroups(Map<GroupId, BackupSource> backups, int replicas) throws IOException {
+        Map<GroupId, BackupSource> sources = Map.copyOf(backups);
+        SortedMap<GroupId, Snapshot> described = new TreeMap<>();
+        for (Map.Entry<GroupId, BackupSource> each : sources.entrySet()) {
+            try (SnapshotStream backup = each.getValue().open()) {
+                described.put(each.getKey(), backup.snapshot());
+            }
+        }
+        Uploads uploads = new Uploads((group, host) -> {
+            try (SnapshotStream backup =
+                    Objects.requireNonNull(sources.get(group)).open()) {
+                restore(host, group, backup, sent -> {});
+            }
+        });
+        return new HostJob(
+                calls,
+                new Job(hosts, new RestoreGroups(described, List.of(), replicas, false, Set.of(), uploads::begin)));
+    }
+
+    /**
+     * A job that recovers each group that has no majority without these hosts. The group begins a new cluster from its
+     * most complete survivor, and gets its former number of voters. Writes that only the lost hosts have are given up,
+     * as the warnings say for each group. The job refuses if one of these hosts answers, or another does not.
+     *
+     * @param lostForGood by running the job, you confirm that they do not run, and will not start again
+     * @throws IllegalArgumentException if there are none
+     */
+    public HostJob recoverGroups(Collection<NodeId> lostForGood) {
+        return new HostJob(calls, new Job(hosts, new RecoverGroups(Set.copyOf(lostForGood))));
     }
 
     private static void await(CompletableFuture<Void> step) throws IOException {

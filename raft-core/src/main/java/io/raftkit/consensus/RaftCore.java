@@ -312,6 +312,11 @@ public final class RaftCore {
         return server.outbox.hasPendingWrites();
     }
 
+    /** The term of the last entry, in the log or in a snapshot. */
+    public long lastTerm() {
+        return server.log.last().term();
+    }
+
     /** The last entry that this server's disk holds durably, in the log or in a snapshot. */
     public long durableIndex() {
         return server.durableIndex();

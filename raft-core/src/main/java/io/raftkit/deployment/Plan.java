@@ -35,6 +35,11 @@ public final class Plan {
         warnings.computeIfAbsent(flaw, key -> new ArrayList<>()).add(group);
     }
 
+    /** A warning that concerns no known group. */
+    public void warn(String text) {
+        warnings.putIfAbsent(text, new ArrayList<>());
+    }
+
     public List<Task> tasks() {
         return List.copyOf(tasks.values());
     }
@@ -55,8 +60,8 @@ public final class Plan {
 
     private static List<String> lines(Map<String, List<GroupId>> groupsByText) {
         List<String> lines = new ArrayList<>();
-        groupsByText.forEach(
-                (text, groups) -> lines.add((groups.size() == 1 ? "group " : "groups ") + names(groups) + ": " + text));
+        groupsByText.forEach((text, groups) -> lines.add(
+                groups.isEmpty() ? text : (groups.size() == 1 ? "group " : "groups ") + names(groups) + ": " + text));
         return lines;
     }
 

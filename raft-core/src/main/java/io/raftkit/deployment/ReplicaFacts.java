@@ -17,9 +17,20 @@ import org.jspecify.annotations.Nullable;
  * @param status null if it does not run
  * @param problem the reason of its health; empty if nothing is wrong
  * @param cluster {@link ClusterId#NONE} if it has not joined one yet, or the host cannot tell
+ * @param lastTerm the term of its last entry; 0 if it does not run
  */
 public record ReplicaFacts(
-        GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
+        GroupId group,
+        Incarnation incarnation,
+        @Nullable NodeStatus status,
+        String problem,
+        ClusterId cluster,
+        long lastTerm) {
+    public ReplicaFacts(
+            GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
+        this(group, incarnation, status, problem, cluster, 0);
+    }
+
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
         this(
                 group,
@@ -27,6 +38,10 @@ public record ReplicaFacts(
                 status,
                 problem,
                 status == null ? ClusterId.NONE : status.configuration().clusterId());
+    }
+
+    public ReplicaFacts withLastTerm(long term) {
+        return new ReplicaFacts(group, incarnation, status, problem, cluster, term);
     }
 
     /** The sorted members that it knows; none if it does not run. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshots null for the host's
  * @param filling null to leave the stores of a new replica empty
  * @param onRemoval deletes the data of the group's own stores; may be null
+ * @param isOfSetup whether the host's {@code groups(..)} sets a state machine, so that the host can start the group
  * @param assembly creates the node, without starting it
  */
 public record GroupPlan(
@@ -29,7 +30,8 @@ public record GroupPlan(
         @Nullable Source<SnapshotStore> snapshots,
         BiFunction<FirstMembers, ReplicaPorts, NodeRuntime> assembly,
         @Nullable Filling filling,
-        @Nullable Runnable onRemoval) {
+        @Nullable Runnable onRemoval,
+        boolean isOfSetup) {
     /**
      * Writes to the empty stores of a new replica, and closes them.
      *
@@ -48,12 +50,17 @@ public record GroupPlan(
 
     /** This plan with other members. */
     public GroupPlan with(@Nullable FirstMembers others) {
-        return new GroupPlan(group, others, stateMachine, log, snapshots, assembly, filling, onRemoval);
+        return new GroupPlan(group, others, stateMachine, log, snapshots, assembly, filling, onRemoval, isOfSetup);
     }
 
     /** This plan for a replica that begins with data. */
-    public GroupPlan filledBy(Filling writer) {
-        return new GroupPlan(group, members, stateMachine, log, snapshots, assembly, writer, onRemoval);
+    public GroupPlan filledBy(@Nullable Filling writer) {
+        return new GroupPlan(group, members, stateMachine, log, snapshots, assembly, writer, onRemoval, isOfSetup);
+    }
+
+    /** Whether the application has created the object of a store, which can be opened once only. */
+    public boolean hasGivenStores() {
+        return log instanceof Given || snapshots instanceof Given;
     }
 
     boolean needsDirectory() {

@@ -42,6 +42,7 @@ import org.slf4j.LoggerFactory;
  *   snapshots/
  *   state/                    for a state machine on disk
  *   first-members             see FirstMembers
+ * set-aside/NAME-INCARNATION/ see ClosedReplica.copyAside
  * </pre>
  */
 public final class HostDirectory implements RiskSource {
@@ -94,6 +95,10 @@ public final class HostDirectory implements RiskSource {
 
     LogBinding binding(GroupId group, Incarnation incarnation) {
         return new LogBinding(of(group, incarnation));
+    }
+
+    Path setAside(GroupId group, Incarnation incarnation) {
+        return root.resolve("set-aside").resolve(group + "-" + incarnation);
     }
 
     Path removedLog(GroupId group) {
@@ -221,7 +226,7 @@ public final class HostDirectory implements RiskSource {
     }
 
     /** Follows no links. */
-    private static void deleteAll(Path directory) throws IOException {
+    static void deleteAll(Path directory) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

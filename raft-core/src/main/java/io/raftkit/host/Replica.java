@@ -3,5 +3,5 @@ package io.raftkit.host;
 import io.raftkit.model.GroupId;
 import io.raftkit.runtime.NodeRuntime;
 
-/** A replica whose node was started. */
-public record Replica(GroupId group, NodeRuntime node) {}
+/** A replica whose node was started by this plan. */
+public record Replica(GroupId group, NodeRuntime node, GroupPlan plan) {}

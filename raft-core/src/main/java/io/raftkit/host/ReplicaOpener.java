@@ -126,12 +126,8 @@ final class ReplicaOpener {
         boolean joins = isNew && members.joinAs() != null && plan.filling() == null;
         NodeRuntime node;
         try {
-            StateMachine machine = StateDamage.open(
-                    () -> open(plan.stateMachine(), () -> directory().state(group, incarnation)));
-            AutoCloseable owned =
-                    plan.stateMachine() instanceof GroupPlan.InDirectory && machine instanceof AutoCloseable closeable
-                            ? closeable
-                            : () -> {};
+            StateMachine machine = stateMachine(plan);
+            AutoCloseable owned = owned(plan, machine);
             opened.push(owned);
             LogStore log = remember(log(plan), opened);
             SnapshotStore snapshots = snapshots(plan);
@@ -158,13 +154,25 @@ final class ReplicaOpener {
         return node;
     }
 
-    private LogStore log(GroupPlan of) {
+    StateMachine stateMachine(GroupPlan of) {
+        return StateDamage.open(() -> open(of.stateMachine(), () -> directory().state(group, incarnation)));
+    }
+
+    /** The host closes only a state machine that it has opened. */
+    static AutoCloseable owned(GroupPlan of, StateMachine machine) {
+        return of.stateMachine() instanceof GroupPlan.InDirectory && machine instanceof AutoCloseable closeable
+                ? closeable
+                : () -> {};
+    }
+
+    LogStore log(GroupPlan of) {
         return of.log() == null
                 ? ports.log().open(group)
                 : open(of.log(), () -> directory().createLog(group, incarnation));
     }
 
-    private @Nullable SnapshotStore snapshots(GroupPlan of) {
+    @Nullable
+    SnapshotStore snapshots(GroupPlan of) {
         if (of.snapshots() != null) {
             return open(of.snapshots(), () -> directory().snapshots(group, incarnation));
         }
@@ -186,7 +194,7 @@ final class ReplicaOpener {
         return port;
     }
 
-    private void closeStateMachine(AutoCloseable machine) {
+    void closeStateMachine(AutoCloseable machine) {
         try {
             machine.close();
         } catch (Exception e) {

@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -256,7 +257,7 @@ public final class Replicas implements AutoCloseable {
         ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, ownStores, plan, incarnation);
         FirstMembers first = opener.prepare(isRequested);
         NodeRuntime node = opener.start(first, isNew, () -> closed(group));
-        Replica replica = new Replica(group, node);
+        Replica replica = new Replica(group, node, plan.filledBy(null));
         synchronized (running) {
             running.put(group, replica);
             observers.forEach(observer -> observer.started(replica));
@@ -280,11 +281,36 @@ public final class Replicas implements AutoCloseable {
 
     /** Removes a replica, unless its node was closed: the group may have been created again since. */
     public void remove(Replica replica) {
-        remove(replica.group(), () -> {
-            if (!replica.equals(running.get(replica.group()))) {
-                throw new IllegalStateException("the node of group " + replica.group() + " was closed on " + settings);
-            }
-        });
+        remove(replica.group(), () -> requireRunning(replica));
+    }
+
+    /** Closes the node, lends out its stores, and removes the replica unless that throws. */
+    public void removeAfter(Replica replica, Consumer<ClosedReplica> work) {
+        remove(replica.group(), () -> work.accept(closeNode(replica)));
+    }
+
+    /** Closes the node, and lends out its stores. */
+    public void whileClosed(Replica replica, Consumer<ClosedReplica> work) {
+        claim(replica.group());
+        try {
+            work.accept(closeNode(replica));
+        } finally {
+            release(replica.group());
+        }
+    }
+
+    private ClosedReplica closeNode(Replica replica) {
+        requireRunning(replica);
+        replica.node().close();
+        ReplicaOpener opener =
+                new ReplicaOpener(settings, ports, shared, ownStores, replica.plan(), requireStored(replica.group()));
+        return new ClosedReplica(settings, ports, opener, replica);
+    }
+
+    private void requireRunning(Replica replica) {
+        if (!replica.equals(running.get(replica.group()))) {
+            throw new IllegalStateException("the node of group " + replica.group() + " was closed on " + settings);
+        }
     }
 
     private void remove(GroupId group, Runnable check) {

@@ -47,6 +47,11 @@ public final class NodeMonitor {
         return started().status();
     }
 
+    /** The term of the last entry. */
+    public long lastTerm() {
+        return started().raftLoop().lastTerm();
+    }
+
     /** See {@code RaftNode.awaitsConfirmation}. */
     public boolean awaitsConfirmation() {
         NodeComponent started = node.get();

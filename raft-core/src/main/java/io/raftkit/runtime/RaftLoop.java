@@ -82,6 +82,8 @@ final class RaftLoop implements Effect.Visitor {
 
     private volatile NodeStatus status;
 
+    private volatile long lastTerm;
+
     /** The status when role, term or leader last changed. */
     private NodeStatus lastChange;
 
@@ -144,6 +146,11 @@ final class RaftLoop implements Effect.Visitor {
         this.raft = loops.raft();
         this.status = core.status(0);
         this.lastChange = status;
+        this.lastTerm = core.lastTerm();
+    }
+
+    long lastTerm() {
+        return lastTerm;
     }
 
     /** Starts with a tick, which performs the effects of recovery. */
@@ -175,6 +182,7 @@ final class RaftLoop implements Effect.Visitor {
         }
         applier.logIsDurableTo(core.durableIndex());
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
+        lastTerm = core.lastTerm();
         status = withLastApplied(core.status(0));
         core.setBehind(lag.update(status, raft.nanoTime()) || trust.avoidsLeading());
         inbox.replicating(status.isLeader() && status.commitIndex() < status.lastIndex());

@@ -4,6 +4,7 @@ import io.raftkit.Administration;
 import io.raftkit.GroupBuilder;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
+import io.raftkit.client.BackupSource;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Endpoint;
@@ -13,6 +14,7 @@ import io.raftkit.recovery.Restore;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.runtime.session.ImportedState;
 import io.raftkit.server.settings.StoreSpec;
+import io.raftkit.server.setup.BackupDirectory;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.snapshot.FileSnapshotStore;
@@ -25,7 +27,9 @@ import java.io.InterruptedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -157,8 +161,7 @@ public final class Backups {
 
     static Snapshot restore(Path file, StoreSpec stores, Restore server, Progress progress) throws IOException {
         try (ServerDirectory data = stores.openForImport();
-                SnapshotStream backup =
-                        new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file))) {
+                SnapshotStream backup = open(file)) {
             long total = backup.snapshot().sizeBytes();
             Snapshot first = server.into(
                     ServedNode.log(stores, data, false),
@@ -183,11 +186,27 @@ public final class Backups {
      */
     public static RaftNode restore(Path file, RaftHost host, GroupId group, Progress progress) throws IOException {
         GroupBuilder builder = host.group(group);
-        try (SnapshotStream backup = new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file))) {
+        try (SnapshotStream backup = open(file)) {
             long total = backup.snapshot().sizeBytes();
             return builder.restore(backup, done -> progress.update(done, total));
         } catch (StorageException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /**
+     * The backups in a directory of {@code raftkit backup --all-groups}, for {@code RemoteHosts.restoreGroups}.
+     *
+     * @return a new map, from which you can remove groups
+     * @throws IOException if the backup is unfinished, or the files differ from its manifest
+     */
+    public static Map<GroupId, BackupSource> groupsIn(Path directory) throws IOException {
+        Map<GroupId, BackupSource> backups = new TreeMap<>();
+        new BackupDirectory(directory).files().forEach((group, file) -> backups.put(group, () -> open(file)));
+        return backups;
+    }
+
+    private static SnapshotStream open(Path file) throws IOException {
+        return new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file));
     }
 }

@@ -4,9 +4,9 @@ import io.raftkit.cli.cluster.Cluster;
 import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.error.RaftException;
+import io.raftkit.server.setup.BackupDirectory;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.snapshot.SnapshotArchive;
-import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,9 +17,6 @@ import java.util.stream.Stream;
 
 /** Saves all groups of running hosts in a directory. A group that fails does not stop the others. */
 final class GroupBackups {
-    /** The name of a backup is that of its group, and this. */
-    static final String SUFFIX = ".raft";
-
     private static final int GROUPS_PER_LINE = 100;
     private static final int MAX_REASONS = 5;
 
@@ -33,13 +30,14 @@ final class GroupBackups {
         requireEmpty(directory);
         try (HostsAccess hosts = cluster.hosts()) {
             Deployment deployment = new Deployment(hosts.reports());
-            DurableFiles.createDirectories(directory);
+            BackupDirectory backups = new BackupDirectory(directory);
+            backups.begin();
             int total = deployment.groups().size();
             List<String> failures = new ArrayList<>();
             long bytes = 0;
             int tried = 0;
             for (Deployment.Group group : deployment.groups()) {
-                Path file = directory.resolve(group.name() + SUFFIX);
+                Path file = backups.file(group.name());
                 try (SnapshotStream backup = hosts.backup(group.name(), group.hosts())) {
                     bytes += SnapshotWork.withProgress(
                                     backup.snapshot(), progress -> SnapshotArchive.save(backup, file, progress))
@@ -58,6 +56,8 @@ final class GroupBackups {
                         + String.join("; ", failures.subList(0, Math.min(failures.size(), MAX_REASONS)))
                         + (failures.size() > MAX_REASONS ? "; and more" : ""));
             }
+            backups.finish(
+                    deployment.groups().stream().map(Deployment.Group::name).toList());
             cluster.done(saved + ", " + bytes + " bytes of state"
                     + deployment.note().map(note -> ". " + note).orElse(""));
         }
@@ -68,7 +68,7 @@ final class GroupBackups {
     private static void requireEmpty(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             try (Stream<Path> files = Files.list(directory)) {
-                if (files.findAny().isEmpty()) {
+                if (files.allMatch(new BackupDirectory(directory).manifest()::equals)) {
                     return;
                 }
             }

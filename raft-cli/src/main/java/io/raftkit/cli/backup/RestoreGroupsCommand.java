@@ -2,22 +2,27 @@ package io.raftkit.cli.backup;
 
 import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
-import io.raftkit.cli.cluster.Joining;
+import io.raftkit.cli.cluster.JobOptions;
 import io.raftkit.cli.cluster.ServerOptions;
+import io.raftkit.client.admin.EarlierHosts;
+import io.raftkit.client.admin.Uploads;
+import io.raftkit.deployment.RestoreGroups;
+import io.raftkit.deployment.Survey;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
-import io.raftkit.server.setup.ErrorText;
+import io.raftkit.model.Snapshot;
+import io.raftkit.server.setup.BackupDirectory;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -32,19 +37,17 @@ import picocli.CommandLine.Parameters;
         description = {
             "Creates a group on running hosts from a backup, or all groups from a directory of 'backup --all-groups'.",
             "The first member receives the file, and the others join it. Each group begins a new cluster.",
-            "Remove a group of the same name first."
+            "Remove a group of the same name first. After an interruption, repeat the command."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  raftkit group restore orders.raft --group orders-7 --members n1,n2,n3",
             "  raftkit group restore backups/monday",
+            "  raftkit group restore backups/monday --replicas 3 --plan",
             "",
             "Exit codes: 0 if all members vote, 1 if not, 2 on wrong usage."
         })
 public final class RestoreGroupsCommand implements Callable<Integer> {
-    /** So many groups may wait for their joining members, while the next ones are sent. */
-    private static final int GROUPS_AT_A_TIME = 50;
-
     @Parameters(paramLabel = "FILE|DIR", description = "A backup, or a directory with a file NAME.raft for each group.")
     private Path source = Path.of("");
 
@@ -58,52 +61,84 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
             names = "--members",
             split = ",",
             paramLabel = "HOST",
-            description = "The ids of its hosts. Default: the voters in the backup.")
+            description = "The ids of its hosts. Default: the voters in the backup, or as many other hosts.")
     private List<NodeId> members = List.of();
 
-    @Option(names = "--missing", description = "Leave out groups that exist, for instance after an interruption.")
+    @Option(names = "--replicas", paramLabel = "R", description = "Spread the groups over all hosts, each on R.")
+    private @Nullable Integer replicas;
+
+    @Option(names = "--missing", description = "Leave out groups that exist and have not begun with this backup.")
     private boolean isOnlyMissing;
 
     @Mixin
     private ServerOptions servers = new ServerOptions();
 
-    private record Plan(GroupId group, Path file, List<NodeId> members) {}
+    @Mixin
+    private JobOptions job = new JobOptions();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (replicas != null && (replicas < 1 || !members.isEmpty())) {
+            throw new IOException("name either --members, or --replicas with at least 1");
+        }
         Map<GroupId, Path> files = files();
+        SortedMap<GroupId, Snapshot> backups = describe(files);
         try (HostsAccess hosts = servers.hosts()) {
-            List<String> incomplete = new ArrayList<>();
-            List<Plan> plans = plans(files, new Deployment(hosts.reports()), incomplete);
-            for (int done = 0; done < plans.size(); done += GROUPS_AT_A_TIME) {
-                if (done > 0) {
-                    servers.progress(done + " of " + plans.size() + " groups are restored");
-                }
-                List<Plan> some = plans.subList(done, Math.min(plans.size(), done + GROUPS_AT_A_TIME));
-                for (Plan plan : some) {
-                    restore(hosts, plan);
-                }
-                for (Plan plan : some) {
-                    Joining.await(hosts, plan.group(), plan.members().get(0), plan.members(), servers::progress);
-                }
+            Uploads uploads =
+                    new Uploads((name, host) -> upload(hosts, Objects.requireNonNull(files.get(name)), name, host));
+            RestoreGroups goal = new RestoreGroups(
+                    backups,
+                    members.stream().distinct().toList(),
+                    replicas == null ? 0 : replicas,
+                    isOnlyMissing,
+                    Set.of(),
+                    uploads::begin);
+            Survey survey = hosts.survey();
+            if (survey.withoutSteps().isEmpty()) {
+                // As in 0.3.0, a restore onto given hosts needs only those.
+                Set<NodeId> excused = replicas != null || goal.choosesHosts(survey)
+                        ? Set.of()
+                        : survey.silent().keySet();
+                job.run(servers, hosts.forJobs(), goal.without(excused), result(goal, survey));
+            } else if (replicas == null && !job.isGiven()) {
+                new RestoreByJoining(servers, members, isOnlyMissing).run(hosts, files);
+                servers.done(result(goal, survey));
+            } else {
+                throw new IOException(
+                        EarlierHosts.needsUpgrade(survey.withoutSteps().get(0)).getMessage());
             }
-            if (!incomplete.isEmpty()) {
-                throw new IOException(plans.size() + " groups are restored, but " + incomplete.size()
-                        + " that existed may be left of an interrupted restore. The first: " + incomplete.get(0));
-            }
-            int existing = files.size() - plans.size();
-            servers.done((plans.size() == 1
-                            ? "group " + plans.get(0).group() + " is restored on "
-                                    + Deployment.names(plans.get(0).members())
-                            : plans.size() + " groups are restored")
-                    + (existing == 0 ? "" : "; " + existing + " existed, and are unchanged"));
         }
         return 0;
     }
 
+    private static String result(RestoreGroups goal, Survey before) {
+        List<GroupId> absent = goal.absent(before);
+        int taken = goal.taken(before).size();
+        int begun = goal.backups().size() - absent.size() - taken;
+        List<NodeId> hosts = absent.size() == 1 && begun == 0 ? goal.givenHosts(absent.get(0), before) : List.of();
+        return (hosts.isEmpty()
+                        ? (absent.size() + begun) + " groups are restored"
+                        : "group " + absent.get(0) + " is restored on " + Deployment.names(hosts))
+                + (begun == 0 ? "" : "; " + begun + " had begun with this backup before, and keep their later writes")
+                + (taken == 0 ? "" : "; " + taken + " existed, and are unchanged");
+    }
+
+    private SortedMap<GroupId, Snapshot> describe(Map<GroupId, Path> files) throws IOException {
+        SortedMap<GroupId, Snapshot> backups = new TreeMap<>();
+        for (Map.Entry<GroupId, Path> each : files.entrySet()) {
+            GroupId name = each.getKey();
+            SnapshotArchive.origin(each.getValue())
+                    .filter(origin -> group == null && !origin.group().equals(name))
+                    .ifPresent(origin -> servers.progress(each.getValue() + " is a backup of group " + origin.group()
+                            + ", and is restored as " + name));
+            backups.put(name, SnapshotArchive.describe(each.getValue()));
+        }
+        return backups;
+    }
+
     private Map<GroupId, Path> files() throws IOException {
         if (group != null) {
-            return Map.of(group, Files.isDirectory(source) ? source.resolve(group + GroupBackups.SUFFIX) : source);
+            return Map.of(group, Files.isDirectory(source) ? new BackupDirectory(source).checkedFile(group) : source);
         }
         if (!Files.isDirectory(source)) {
             Optional<SnapshotStream.Origin> origin =
@@ -114,92 +149,19 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
                             new IOException(source + " is no directory: for one file, name its group with --group"));
             return Map.of(named, source);
         }
-        Map<GroupId, Path> files = new TreeMap<>();
-        try (DirectoryStream<Path> all = Files.newDirectoryStream(source, "*" + GroupBackups.SUFFIX)) {
-            for (Path file : all) {
-                String name = String.valueOf(file.getFileName());
-                try {
-                    files.put(GroupId.of(name.substring(0, name.length() - GroupBackups.SUFFIX.length())), file);
-                } catch (IllegalArgumentException e) {
-                    throw new IOException(file + " is not named after a group: " + e.getMessage(), e);
-                }
-            }
+        BackupDirectory directory = new BackupDirectory(source);
+        if (Files.notExists(directory.manifest())) {
+            servers.progress("warning: " + source + " has no manifest, so a missing file is not noticed");
         }
-        if (files.isEmpty()) {
-            throw new IOException("there is no file NAME" + GroupBackups.SUFFIX + " in " + source);
-        }
-        return files;
+        return directory.files();
     }
 
-    /** Checks all files, names and hosts before anything is changed. Adds doubtful groups to a list. */
-    private List<Plan> plans(Map<GroupId, Path> files, Deployment deployment, List<String> incomplete)
-            throws IOException {
-        List<Plan> plans = new ArrayList<>();
-        for (Map.Entry<GroupId, Path> each : files.entrySet()) {
-            GroupId name = each.getKey();
-            SnapshotArchive.origin(each.getValue())
-                    .filter(origin -> group == null && !origin.group().equals(name))
-                    .ifPresent(origin -> servers.progress(each.getValue() + " is a backup of group " + origin.group()
-                            + ", and is restored as " + name));
-            Set<NodeId> voters = SnapshotArchive.describe(each.getValue())
-                    .metadata()
-                    .configuration()
-                    .voters();
-            List<NodeId> hosts = (members.isEmpty()
-                            ? voters.stream().sorted()
-                            : members.stream().distinct())
-                    .toList();
-            List<NodeId> absent = new ArrayList<>(hosts);
-            absent.removeAll(deployment.answering());
-            if (deployment.find(name).isPresent()) {
-                if (!isOnlyMissing) {
-                    throw new IOException("nothing was changed, because group " + name + " exists: remove it, restore"
-                            + " it under another name, or leave it out with --missing");
-                }
-                incompleteness(deployment.find(name).orElseThrow(), hosts).ifPresent(incomplete::add);
-            } else if (absent.isEmpty()) {
-                plans.add(new Plan(name, each.getValue(), hosts));
-            } else {
-                throw new IOException("nothing was changed, because " + Deployment.names(absent) + " cannot be asked to"
-                        + " restore group " + name + ": name --members among "
-                        + Deployment.names(deployment.answering())
-                        + ", or name the client ports of all hosts with --client");
-            }
-        }
-        return plans;
-    }
-
-    /** An interruption may leave a group without data or with too few members, which must not pass as restored. */
-    private static Optional<String> incompleteness(Deployment.Group group, List<NodeId> planned) {
-        if (group.members().isEmpty()) {
-            return Optional.of("group " + group.name() + " is empty or does not run: remove it, or start it");
-        }
-        List<NodeId> absent = new ArrayList<>(planned);
-        absent.removeAll(group.members());
-        absent.removeAll(group.replicas().keySet());
-        return absent.isEmpty() || !planned.containsAll(group.members())
-                ? Optional.empty()
-                : Optional.of("group " + group.name() + " exists without " + Deployment.names(absent)
-                        + ": add each with 'raftkit group join'");
-    }
-
-    private static void restore(HostsAccess hosts, Plan plan) throws IOException {
-        NodeId first = plan.members().get(0);
-        ProgressBar bar = ProgressBar.onTerminal(Files.size(plan.file()));
+    static void upload(HostsAccess hosts, Path file, GroupId group, NodeId host) throws IOException {
+        ProgressBar bar = ProgressBar.onTerminal(Files.size(file));
         try {
-            hosts.restore(plan.file(), plan.group(), first, bar::update);
+            hosts.restore(file, group, host, bar::update);
         } finally {
             bar.clear();
-        }
-        for (NodeId other : plan.members().subList(1, plan.members().size())) {
-            try {
-                hosts.join(plan.group(), other, List.of(first));
-            } catch (IOException e) {
-                throw new IOException(
-                        "group " + plan.group() + " is restored on " + first + ", but " + other + " has not joined it: "
-                                + ErrorText.of(e) + ". Go on with 'raftkit group join'",
-                        e);
-            }
         }
     }
 }

@@ -1,0 +1,95 @@
+package io.raftkit.deployment;
+
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The clusters with one name, and the work that follows both a recovery and a restore of one of them. */
+record Namesakes(GroupId name, List<SurveyedGroup> all) {
+    static SortedMap<GroupId, Namesakes> in(Survey survey) {
+        SortedMap<GroupId, Namesakes> byName = new TreeMap<>();
+        survey.groups().stream()
+                .collect(Collectors.groupingBy(SurveyedGroup::name))
+                .forEach((name, clusters) -> byName.put(name, new Namesakes(name, clusters)));
+        return byName;
+    }
+
+    /** Those that have begun, and that no other supersedes. */
+    List<SurveyedGroup> current() {
+        return all.stream()
+                .filter(group -> !group.cluster().equals(ClusterId.NONE) && !group.isSupersededAmong(all))
+                .toList();
+    }
+
+    /** The hosts whose replica does not run. */
+    List<NodeId> stopped() {
+        return all.stream()
+                .flatMap(group -> group.replicas().entrySet().stream())
+                .filter(replica -> replica.getValue().status() == null)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** False if it is certain that the host has lost the replica that is this voter, or the host is silent. */
+    boolean mayVote(NodeId voter, Configuration configuration) {
+        return all.stream()
+                .map(group -> group.replicas().get(voter))
+                .filter(Objects::nonNull)
+                .anyMatch(replica -> replica.status() == null || configuration.isVoter(voter, replica.incarnation()));
+    }
+
+    void awaitStart(Plan plan) {
+        plan.await(name, "its replica on " + Plan.names(stopped()) + " does not run: start it or remove it");
+    }
+
+    void blockAsAmbiguous(Plan plan) {
+        plan.block(name, "several clusters have this name, and none supersedes the others: remove all but one");
+    }
+
+    /** Sets the replicas aside that the group supersedes, and adds voters. */
+    void grow(SurveyedGroup group, List<Endpoint> further, Plan plan) {
+        NodeId leader = group.leader().orElse(null);
+        if (current().size() > 1) {
+            blockAsAmbiguous(plan);
+        } else if (leader == null || group.configuration().isJoint()) {
+            plan.await(name, leader == null ? "a leader" : "the end of a change of its members");
+        } else {
+            all.stream().filter(group::supersedes).forEach(old -> setAside(old, plan));
+            for (Endpoint host : further) {
+                Step add = new Step.Add(name, group.cluster(), host);
+                Task task = Task.of(name, "add " + host.id(), leader, add);
+                plan.add(task.withTarget(host.id()));
+            }
+        }
+    }
+
+    private void setAside(SurveyedGroup old, Plan plan) {
+        for (NodeId host : old.replicas().keySet()) {
+            plan.add(Task.of(name, "set aside on " + host, host, new Step.SetAside(name, old.cluster())));
+        }
+    }
+
+    void checkPlacement(List<NodeId> voters, int wanted, Planner planner, Plan plan) {
+        planner.checkZones(name, voters, plan);
+        if (voters.size() < wanted) {
+            plan.block(
+                    name,
+                    "only " + voters.size() + " of " + wanted + " voters have a host: start or undrain further hosts");
+        }
+    }
+
+    static List<NodeId> ids(Collection<NodeId> present, List<Endpoint> further) {
+        return Stream.concat(present.stream().sorted(), further.stream().map(Endpoint::id))
+                .toList();
+    }
+}

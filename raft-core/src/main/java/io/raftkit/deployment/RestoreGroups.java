@@ -1,0 +1,205 @@
+package io.raftkit.deployment;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Snapshot;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * Each backup becomes a group: one host receives it, and the others are added. A group counts as restored only if the
+ * id of its cluster names this backup.
+ *
+ * @param members the hosts of every group; if there are none, {@code replicas} decides
+ * @param replicas 0 for the voters in each backup, or as many other hosts if one of those takes no replica
+ * @param isOnlyMissing whether other groups with the names of backups are left out, instead of failing the job
+ * @param upload creates a group on a host from its backup; must not block
+ */
+public record RestoreGroups(
+        SortedMap<GroupId, Snapshot> backups,
+        List<NodeId> members,
+        int replicas,
+        boolean isOnlyMissing,
+        Set<NodeId> lost,
+        BiFunction<GroupId, NodeId, CompletableFuture<Void>> upload)
+        implements Goal {
+    public RestoreGroups {
+        if (replicas < 0) {
+            throw new IllegalArgumentException("a group cannot have " + replicas + " replicas");
+        }
+    }
+
+    /** This goal, for which these hosts need not answer. */
+    public RestoreGroups without(Set<NodeId> silent) {
+        return new RestoreGroups(backups, members, replicas, isOnlyMissing, silent, upload);
+    }
+
+    /** Whether the planner chooses the hosts of a group that does not exist yet. */
+    public boolean choosesHosts(Survey survey) {
+        return absent(survey).stream().anyMatch(name -> givenHosts(name, survey).isEmpty());
+    }
+
+    /** The backups whose names no host has. */
+    public List<GroupId> absent(Survey survey) {
+        Set<GroupId> existing = Namesakes.in(survey).keySet();
+        return backups.keySet().stream()
+                .filter(name -> !existing.contains(name))
+                .toList();
+    }
+
+    /** The backups whose names belong to groups that have not begun with them. */
+    public List<GroupId> taken(Survey survey) {
+        return Namesakes.in(survey).values().stream()
+                .filter(named -> backups.containsKey(named.name()) && isTaken(named))
+                .map(Namesakes::name)
+                .toList();
+    }
+
+    /** A replica does not run while its backup is being written, so that case is left open. */
+    private boolean isTaken(Namesakes named) {
+        return named.current().isEmpty()
+                ? !named.all().isEmpty() && named.stopped().size() != 1
+                : named.current().stream().noneMatch(this::isRestored);
+    }
+
+    private boolean isRestored(SurveyedGroup group) {
+        return Lineage.isRestoredFrom(group.cluster(), backup(group.name()));
+    }
+
+    @Override
+    public void check(Survey survey) {
+        List<GroupId> taken = taken(survey);
+        if (!taken.isEmpty() && !isOnlyMissing) {
+            throw refusal("group " + taken.get(0)
+                    + " exists: remove it, restore it under another name, or leave it out with --missing");
+        }
+        List<NodeId> unknown = members.stream()
+                .filter(host -> !survey.hosts().containsKey(host))
+                .toList();
+        long usable = survey.hosts().values().stream()
+                .filter(host -> !host.isDrained())
+                .count();
+        for (GroupId name : absent(survey)) {
+            if (!unknown.isEmpty()) {
+                throw refusal(Plan.names(unknown) + " cannot be asked to restore group " + name
+                        + ": name --members among " + Plan.names(survey.hosts().keySet())
+                        + ", or name the client ports of all hosts with --client");
+            }
+            if (wanted(name) > usable) {
+                throw refusal("group " + name + " needs " + wanted(name) + " hosts, but only " + usable
+                        + " answer and are not drained: start more, or name --members or fewer --replicas");
+            }
+        }
+    }
+
+    private static InvalidRequestException refusal(String reason) {
+        return new InvalidRequestException("nothing was changed, because " + reason);
+    }
+
+    /** Counts the groups in the order of their names, so that each round chooses the hosts that the first one has. */
+    @Override
+    public Plan plan(Survey survey, List<Task> failed) {
+        Plan plan = new Plan();
+        Set<GroupId> own = new TreeSet<>(backups.keySet());
+        taken(survey).forEach(own::remove);
+        Planner planner = new Planner(survey, own).avoid(failed);
+        Map<GroupId, Namesakes> existing = Namesakes.in(survey);
+        if (!survey.silent().isEmpty()) {
+            plan.warn("no answer from " + Plan.names(survey.silent().keySet())
+                    + ": if one returns with old replicas of these groups, run 'raftkit host clean' for it");
+        }
+        for (GroupId name : backups.keySet()) {
+            Namesakes named = existing.getOrDefault(name, new Namesakes(name, List.of()));
+            if (!own.contains(name)) {
+                leaveOut(named, plan);
+            } else if (named.current().isEmpty() && !named.all().isEmpty()) {
+                named.awaitStart(plan);
+            } else {
+                restore(named, survey, planner, plan);
+            }
+        }
+        return plan;
+    }
+
+    private void leaveOut(Namesakes named, Plan plan) {
+        if (!isOnlyMissing) {
+            plan.block(named.name(), "exists, and has not begun with this backup: remove it");
+        } else if (named.current().isEmpty()) {
+            plan.block(named.name(), "is empty or does not run: remove it, or start it");
+        } else if (named.current().stream()
+                .anyMatch(group -> group.leader().isEmpty()
+                        || group.configuration().voters().size() < wanted(named.name()))) {
+            plan.warn(named.name(), "left out, but without a leader or with fewer voters: see 'raftkit status'");
+        }
+    }
+
+    private void restore(Namesakes named, Survey survey, Planner planner, Plan plan) {
+        GroupId name = named.name();
+        SurveyedGroup begun =
+                named.current().stream().filter(this::isRestored).findFirst().orElse(null);
+        Set<NodeId> present = begun == null ? Set.of() : begun.configuration().voters();
+        if (!members.isEmpty() && !members.containsAll(present)) {
+            plan.block(name, "was restored before, on other hosts than " + Plan.names(members) + ": move or remove it");
+            return;
+        }
+        List<NodeId> given = givenHosts(name, survey);
+        List<Endpoint> further;
+        if (given.isEmpty() || !given.containsAll(present)) {
+            planner.count(present);
+            further = planner.complete(name, present, wanted(name));
+        } else {
+            planner.count(given);
+            further = given.stream()
+                    .filter(host -> !present.contains(host))
+                    .flatMap(host -> Stream.ofNullable(survey.hosts().get(host)))
+                    .map(HostFacts::endpoint)
+                    .toList();
+        }
+        List<NodeId> voters = Namesakes.ids(present, further);
+        named.checkPlacement(voters, wanted(name), planner, plan);
+        if (begun != null) {
+            named.grow(begun, further, plan);
+        } else if (!voters.isEmpty()) {
+            NodeId first = voters.get(0);
+            String action = "restore on " + Plan.names(voters) + ", without the writes after "
+                    + Instant.ofEpochMilli(backup(name).metadata().timestamp());
+            plan.add(Task.of(name, action, hosts -> upload.apply(name, first)).withTarget(first));
+        }
+    }
+
+    /** Empty if the planner chooses. */
+    public List<NodeId> givenHosts(GroupId name, Survey survey) {
+        if (!members.isEmpty() || replicas > 0) {
+            return members;
+        }
+        List<NodeId> former = formerVoters(name);
+        boolean areThere = former.stream().map(survey.hosts()::get).allMatch(host -> host != null && !host.isDrained());
+        return areThere ? former : List.of();
+    }
+
+    private int wanted(GroupId name) {
+        return !members.isEmpty()
+                ? members.size()
+                : replicas > 0 ? replicas : formerVoters(name).size();
+    }
+
+    private List<NodeId> formerVoters(GroupId name) {
+        return backup(name).metadata().configuration().voters().stream()
+                .sorted()
+                .toList();
+    }
+
+    private Snapshot backup(GroupId name) {
+        return Objects.requireNonNull(backups.get(name));
+    }
+}

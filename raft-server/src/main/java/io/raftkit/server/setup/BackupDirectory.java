@@ -1,0 +1,136 @@
+package io.raftkit.server.setup;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.Snapshot;
+import io.raftkit.snapshot.SnapshotArchive;
+import io.raftkit.spi.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * A backup of all groups: a file {@code NAME.raft} for each, and a manifest (FORMATS.md). The manifest exists before
+ * the first file, so that an unfinished backup differs from one of 0.3.0, which has none.
+ */
+public record BackupDirectory(Path path) {
+    private static final String SUFFIX = ".raft";
+    private static final String HEADER = "raftkit backup 1";
+    private static final String END = "complete ";
+    private static final int WORDS_OF_GROUP = 5;
+    private static final int MAX_REASONS = 5;
+
+    public Path file(GroupId group) {
+        return path.resolve(group + SUFFIX);
+    }
+
+    public Path manifest() {
+        return path.resolve("raftkit.manifest");
+    }
+
+    /** Creates the directory, marked as unfinished. */
+    public void begin() throws IOException {
+        DurableFiles.createDirectories(path);
+        DurableFiles.write(manifest(), Bytes.utf8(HEADER + "\n"));
+    }
+
+    /** Declares that these are all groups. Their files must be durable. */
+    public void finish(Collection<GroupId> groups) throws IOException {
+        StringBuilder text = new StringBuilder(HEADER + "\n");
+        for (GroupId group : groups) {
+            text.append(line(group)).append('\n');
+        }
+        DurableFiles.write(manifest(), Bytes.utf8(text + END + groups.size() + "\n"));
+    }
+
+    private String line(GroupId group) throws IOException {
+        Snapshot backup = SnapshotArchive.describe(file(group));
+        return group + " " + backup.metadata().configuration().clusterId() + " " + backup.index() + " "
+                + backup.sizeBytes() + " " + Integer.toHexString(backup.crc32c());
+    }
+
+    /** The file of each group. Fails unless they are exactly those of the manifest, if there is one. */
+    public SortedMap<GroupId, Path> files() throws IOException {
+        SortedMap<GroupId, Path> files = new TreeMap<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(path, "*" + SUFFIX)) {
+            for (Path file : all) {
+                String name = String.valueOf(file.getFileName());
+                try {
+                    files.put(GroupId.of(name.substring(0, name.length() - SUFFIX.length())), file);
+                } catch (IllegalArgumentException e) {
+                    throw new IOException(file + " is not named after a group: " + e.getMessage(), e);
+                }
+            }
+        }
+        if (!Files.notExists(manifest())) {
+            compare(files.keySet(), listed());
+        }
+        if (files.isEmpty()) {
+            throw new IOException("there is no file NAME" + SUFFIX + " in " + path);
+        }
+        return files;
+    }
+
+    /** The file of one group, also of an unfinished backup. Fails if the manifest lists another one. */
+    public Path checkedFile(GroupId group) throws IOException {
+        for (String line : Files.exists(manifest()) ? lines() : List.<String>of()) {
+            if (line.startsWith(group + " ") && line.split(" ", -1).length == WORDS_OF_GROUP) {
+                compare(Set.of(group), new TreeMap<>(Map.of(group.value(), line)));
+            }
+        }
+        return file(group);
+    }
+
+    private List<String> lines() throws IOException {
+        return Files.readAllLines(manifest(), StandardCharsets.ISO_8859_1);
+    }
+
+    /** The lines of the manifest by their first word. */
+    private Map<String, String> listed() throws IOException {
+        List<String> lines = lines();
+        if (lines.equals(List.of(HEADER))) {
+            throw refusal("the backup was not finished, so groups may be missing");
+        }
+        int count = lines.size() - 2;
+        if (count < 0 || !lines.get(0).equals(HEADER) || !lines.get(count + 1).equals(END + count)) {
+            throw refusal("its manifest is damaged, or of a later version of RaftKit");
+        }
+        Map<String, String> listed = new TreeMap<>();
+        lines.subList(1, count + 1).forEach(line -> listed.put(line.split(" ", 2)[0], line));
+        return listed;
+    }
+
+    private void compare(Set<GroupId> present, Map<String, String> listed) throws IOException {
+        List<String> faults = new ArrayList<>();
+        for (GroupId group : present) {
+            String expected = listed.remove(group.value());
+            if (expected == null) {
+                faults.add(group + SUFFIX + " is not in the manifest");
+            } else if (!expected.equals(line(group))) {
+                faults.add(group + SUFFIX + " is from another backup or another group");
+            }
+        }
+        listed.keySet().forEach(name -> faults.add(Endpoint.printable(name) + SUFFIX + " is missing"));
+        if (!faults.isEmpty()) {
+            int more = faults.size() - MAX_REASONS;
+            throw refusal(faults.stream().limit(MAX_REASONS).collect(Collectors.joining("; "))
+                    + (more > 0 ? "; and " + more + " more" : ""));
+        }
+    }
+
+    private IOException refusal(String reason) {
+        return new IOException(path + " is no complete backup: " + reason + ". Use another one, or delete " + manifest()
+                + " to restore the files as they are");
+    }
+}
