@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param status null if it does not run
  * @param problem the reason of its health; empty if nothing is wrong
  * @param cluster {@link ClusterId#NONE} if it has not joined one yet, or the host cannot tell
+ * @param firstMembers those with which it waits to begin a new group; otherwise none
  * @param lastTerm the term of its last entry; 0 if it does not run
  */
 public record ReplicaFacts(
@@ -25,10 +26,11 @@ public record ReplicaFacts(
         @Nullable NodeStatus status,
         String problem,
         ClusterId cluster,
+        List<Endpoint> firstMembers,
         long lastTerm) {
     public ReplicaFacts(
             GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
-        this(group, incarnation, status, problem, cluster, 0);
+        this(group, incarnation, status, problem, cluster, List.of(), 0);
     }
 
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
@@ -41,7 +43,14 @@ public record ReplicaFacts(
     }
 
     public ReplicaFacts withLastTerm(long term) {
-        return new ReplicaFacts(group, incarnation, status, problem, cluster, term);
+        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, term);
+    }
+
+    /** Keeps the members only while the group has not begun. */
+    public ReplicaFacts withFirstMembers(List<Endpoint> first) {
+        return status == null || !members().isEmpty()
+                ? this
+                : new ReplicaFacts(group, incarnation, status, problem, cluster, first, lastTerm);
     }
 
     /** The sorted members that it knows; none if it does not run. */

@@ -257,7 +257,7 @@ public final class Replicas implements AutoCloseable {
         ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, ownStores, plan, incarnation);
         FirstMembers first = opener.prepare(isRequested);
         NodeRuntime node = opener.start(first, isNew, () -> closed(group));
-        Replica replica = new Replica(group, node, plan.filledBy(null));
+        Replica replica = new Replica(group, node, first, plan.filledBy(null));
         synchronized (running) {
             running.put(group, replica);
             observers.forEach(observer -> observer.started(replica));
