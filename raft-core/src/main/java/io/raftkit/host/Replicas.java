@@ -344,7 +344,7 @@ public final class Replicas implements AutoCloseable {
         }
     }
 
-    private synchronized Optional<Incarnation> incarnation(GroupId group) {
+    public synchronized Optional<Incarnation> incarnation(GroupId group) {
         return Optional.ofNullable(stored.get(group));
     }
 
