@@ -57,7 +57,7 @@ final class HostSteps extends LocalHost {
                         health.isLive() ? status : null,
                         health.reason(),
                         status.configuration().clusterId())
-                .withFirstMembers(replica.firstMembers())
+                .withFirstMembers(firstMembers(group))
                 .withLastTerm(replica.node().monitor().lastTerm());
     }
 

@@ -24,8 +24,12 @@ public record CleanHost(NodeId host) implements Goal {
         }
         if (group.isSuperseded()) {
             group.setAside(host);
-        } else if (group.requireReady() && !group.holdsMember(host)) {
-            group.discard(host);
+        } else if (group.requireReady()) {
+            if (group.isMember(host)) {
+                group.requireReplica(host);
+            } else {
+                group.discard(host);
+            }
         }
     }
 }

@@ -32,8 +32,8 @@ public record FillHost(NodeId host) implements Goal {
             if (group.isSuperseded()) {
                 continue;
             }
-            if (group.voters().contains(host)) {
-                finish(group, survey, plan);
+            if (group.voters().contains(host) || group.isLearner(host)) {
+                finish(group, survey);
             } else if (!group.hasNamesake(host)) {
                 group.voters().stream()
                         .filter(survey.hosts()::containsKey)
@@ -48,17 +48,10 @@ public record FillHost(NodeId host) implements Goal {
     }
 
     /** An interrupted run may have left the replica of a source. */
-    private void finish(Relocation group, Survey survey, Plan plan) {
-        if (!group.requireReady()) {
-            return;
-        }
-        if (group.holdsMember(host)) {
+    private void finish(Relocation group, Survey survey) {
+        if (group.requireReady()) {
+            group.requireReplica(host);
             survey.hosts().keySet().stream().filter(group::isLeftOver).forEach(group::discard);
-        } else {
-            plan.block(
-                    group.name(),
-                    "host " + host + " has lost its replica: run 'raftkit host replace " + host + " --to " + host
-                            + "'");
         }
     }
 
@@ -95,8 +88,8 @@ public record FillHost(NodeId host) implements Goal {
     /** A replica that could move to the host. */
     private static final class Offer {
         static final Comparator<Offer> RANK = Comparator.comparing((Offer offer) -> !offer.mendsZones)
-                .thenComparingInt(offer -> offer.failures)
                 .thenComparing(offer -> !offer.isBegun)
+                .thenComparingInt(offer -> offer.failures)
                 .thenComparing(offer -> !offer.isSettled);
         static final Comparator<Offer> ORDER = RANK.thenComparing(offer -> offer.group.name());
 

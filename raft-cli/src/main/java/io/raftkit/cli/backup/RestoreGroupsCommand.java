@@ -100,7 +100,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
                         ? Set.of()
                         : survey.silent().keySet();
                 job.run(servers, hosts.forJobs(), goal.without(excused), result(goal, survey));
-            } else if (replicas == null && !job.isGiven()) {
+            } else if (replicas == null && !job.isPlan()) {
                 new RestoreByJoining(servers, members, isOnlyMissing).run(hosts, files);
                 servers.done(result(goal, survey));
             } else {
