@@ -22,8 +22,10 @@ final class HostSteps extends LocalHost {
     private final RaftHost host;
 
     private final Replicas replicas;
+    private final RecoverySteps recovery;
 
-    HostSteps(RaftHost host, Replicas replicas) {
+    HostSteps(RaftHost host, Replicas replicas, RecoverySteps recovery) {
+        this.recovery = recovery;
         this.replicas = replicas;
         this.host = host;
     }
@@ -55,7 +57,8 @@ final class HostSteps extends LocalHost {
                         health.isLive() ? status : null,
                         health.reason(),
                         status.configuration().clusterId())
-                .withFirstMembers(firstMembers(group));
+                .withFirstMembers(firstMembers(group))
+                .withLastTerm(replica.node().monitor().lastTerm());
     }
 
     @Override
@@ -69,6 +72,12 @@ final class HostSteps extends LocalHost {
 
     @Override
     public CompletableFuture<Void> run(Step step) {
+        if (step instanceof Step.Recover recover) {
+            return recovery.recover(recover);
+        }
+        if (step instanceof Step.SetAside aside) {
+            return recovery.setAside(aside);
+        }
         if (step instanceof Step.Create create) {
             return CompletableFuture.runAsync(() -> create(create), Runnable::run);
         }

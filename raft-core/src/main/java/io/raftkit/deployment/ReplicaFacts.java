@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem the reason of its health; empty if nothing is wrong
  * @param cluster {@link ClusterId#NONE} if it has not joined one yet, or the host cannot tell
  * @param firstMembers those with which it waits to begin a new group; otherwise none
+ * @param lastTerm the term of its last entry; 0 if it does not run
  */
 public record ReplicaFacts(
         GroupId group,
@@ -25,7 +26,8 @@ public record ReplicaFacts(
         @Nullable NodeStatus status,
         String problem,
         ClusterId cluster,
-        List<Endpoint> firstMembers) {
+        List<Endpoint> firstMembers,
+        long lastTerm) {
     /** With this, the facts of 10,000 failed replicas fit into a frame. */
     private static final int MAX_PROBLEM_CHARACTERS = 400;
 
@@ -35,7 +37,7 @@ public record ReplicaFacts(
 
     public ReplicaFacts(
             GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
-        this(group, incarnation, status, problem, cluster, List.of());
+        this(group, incarnation, status, problem, cluster, List.of(), 0);
     }
 
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
@@ -47,11 +49,15 @@ public record ReplicaFacts(
                 status == null ? ClusterId.NONE : status.configuration().clusterId());
     }
 
+    public ReplicaFacts withLastTerm(long term) {
+        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, term);
+    }
+
     /** Keeps the members only while the group has not begun. */
     public ReplicaFacts withFirstMembers(List<Endpoint> first) {
         return status == null || !members().isEmpty()
                 ? this
-                : new ReplicaFacts(group, incarnation, status, problem, cluster, first);
+                : new ReplicaFacts(group, incarnation, status, problem, cluster, first, lastTerm);
     }
 
     /** The sorted members that it knows; none if it does not run. */
