@@ -3,11 +3,13 @@ package io.raftkit.client;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.Operation;
+import io.raftkit.client.admin.Uploads;
 import io.raftkit.client.call.AddressBook;
 import io.raftkit.client.call.Calls;
-import io.raftkit.client.call.GroupAttachment;
-import io.raftkit.client.call.Router;
+import io.raftkit.client.call.HostCensus;
+import io.raftkit.client.call.PortHosts;
 import io.raftkit.client.call.Servers;
 import io.raftkit.client.call.SingleCall;
 import io.raftkit.client.protocol.Failure;
@@ -15,25 +17,34 @@ import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.HostReports;
 import io.raftkit.client.protocol.Requests;
-import io.raftkit.error.InvalidRequestException;
+import io.raftkit.deployment.CleanHost;
+import io.raftkit.deployment.CreateGroups;
+import io.raftkit.deployment.DrainHost;
+import io.raftkit.deployment.FillHost;
+import io.raftkit.deployment.Goal;
+import io.raftkit.deployment.Job;
+import io.raftkit.deployment.RecoverGroups;
+import io.raftkit.deployment.ReplaceHosts;
+import io.raftkit.deployment.RestoreGroups;
 import io.raftkit.error.RaftException;
-import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Snapshot;
+import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -48,17 +59,21 @@ import java.util.stream.Collectors;
  * with {@code OutcomeUnknownException} and may continue. Repeat it to wait for it again.
  */
 public final class RemoteHosts {
-    private static final long FOREVER = Long.MAX_VALUE / 2;
+    static {
+        HostsOfClient.findWith(remote -> ((RemoteHosts) remote).hosts);
+    }
 
     /** Half of the least {@code maxPendingBytes}. */
     private static final int PIECE_BYTES = 512 << 10;
 
     private final Calls calls;
     private final Servers servers;
+    private final PortHosts hosts;
 
     RemoteHosts(Calls calls) {
         this.calls = calls;
         this.servers = calls.servers();
+        this.hosts = new PortHosts(calls);
     }
 
     /** Whether the first server that answers is a host of groups, and not a lone node. */
@@ -85,12 +100,12 @@ public final class RemoteHosts {
      * not answer; they are sorted by id. Fails if none answers.
      */
     public CompletableFuture<List<HostReport>> reports() {
-        Census census = new Census();
-        Runnable stop = () -> census.answer.completeExceptionally(servers.stopped());
-        servers.onClose(stop);
-        var unused = census.answer.whenComplete((reports, failure) -> servers.forget(stop));
-        servers.schedule(Duration.ZERO, census::askNewHosts);
-        return census.answer;
+        Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
+        return RequestFuture.map(HostCensus.take(calls, request, HostReports::decode), census -> {
+            Map<NodeId, HostReport> reports = new TreeMap<>(census.answers());
+            census.failures().forEach((id, reason) -> reports.put(id, new HostReport(id, "", List.of(), reason)));
+            return List.copyOf(reports.values());
+        });
     }
 
     /** The version of RaftKit on a host that is listed or was in {@link #reports}; empty before 0.4.0. */
@@ -105,6 +120,57 @@ public final class RemoteHosts {
         Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
         return new SingleCall<>(calls, request, servers.get(host), reply -> HostReports.decodeRisks(reply.body()))
                 .send();
+    }
+
+    /**
+     * A job that creates the groups {@code prefix-0} to {@code prefix-(count - 1)}, spread over hosts and zones, and
+     * succeeds when all serve. It keeps those that exist, which must have the same number of voters.
+     */
+    public HostJob createGroups(String prefix, int count, int replicas) {
+        return newJob(new CreateGroups(prefix, count, replicas));
+    }
+
+    /**
+     * A job that gives each group of dead hosts new replicas, and removes the dead members. It names the groups that
+     * have no majority left, and then fails.
+     *
+     * @param targets empty for all hosts. A dead host that runs again with an empty disk gets its own replicas back if
+     *     it is among them
+     */
+    public HostJob replaceHosts(Collection<NodeId> dead, Collection<NodeId> targets) {
+        return newJob(new ReplaceHosts(List.copyOf(dead), List.copyOf(targets)));
+    }
+
+    /** A job that moves replicas from the fullest hosts to this one, until it has its share. */
+    public HostJob fillHost(NodeId host) {
+        return newJob(new FillHost(host));
+    }
+
+    /**
+     * A job for a host that returns after it was replaced. It deletes each replica whose removal its leader confirms,
+     * and sets those of superseded clusters aside.
+     */
+    public HostJob cleanHost(NodeId host) {
+        return newJob(new CleanHost(host));
+    }
+
+    /**
+     * A job that moves all replicas off a host. Unlike {@link #drain}, it respects zones. The host takes no replicas
+     * until {@link #undrainHost}, also if the job fails.
+     *
+     * @param targets empty for all other hosts
+     */
+    public HostJob drainHost(NodeId host, Collection<NodeId> targets) {
+        return newJob(new DrainHost(host, List.copyOf(targets)));
+    }
+
+    /** A job that lets a drained host take replicas and leaders again. It moves none. */
+    public HostJob undrainHost(NodeId host) {
+        return newJob(DrainHost.undo(host));
+    }
+
+    private HostJob newJob(Goal goal) {
+        return new HostJob(calls, new Job(hosts, goal));
     }
 
     /**
@@ -160,6 +226,45 @@ public final class RemoteHosts {
         await(place(host, Requests.of(Operation.RESTORE_GROUP, group.value(), 0, description)));
     }
 
+    /**
+     * A job that restores groups, each as a new cluster. It changes nothing if another group has one of the names. A
+     * group that has begun with the same backup keeps its later writes, and gets the voters that it lacks.
+     *
+     * @param backups {@code Backups.groupsIn} of raft-server has those of a directory
+     * @param replicas of each group; 0 for its former voters, or as many other hosts if one is gone or drained
+     * @throws IOException if a backup cannot be opened
+     */
+    public HostJob restoreGroups(Map<GroupId, BackupSource> backups, int replicas) throws IOException {
+        Map<GroupId, BackupSource> sources = Map.copyOf(backups);
+        SortedMap<GroupId, Snapshot> described = new TreeMap<>();
+        for (Map.Entry<GroupId, BackupSource> each : sources.entrySet()) {
+            try (SnapshotStream backup = each.getValue().open()) {
+                described.put(each.getKey(), backup.snapshot());
+            }
+        }
+        Uploads uploads = new Uploads((group, host) -> {
+            try (SnapshotStream backup =
+                    Objects.requireNonNull(sources.get(group)).open()) {
+                restore(host, group, backup, sent -> {});
+            }
+        });
+        return new HostJob(
+                calls,
+                new Job(hosts, new RestoreGroups(described, List.of(), replicas, false, Set.of(), uploads::begin)));
+    }
+
+    /**
+     * A job that recovers each group that has no majority without these hosts. The group begins a new cluster from its
+     * most complete survivor, and gets its former number of voters. Writes that only the lost hosts have are given up,
+     * as the warnings say for each group. The job refuses if one of these hosts answers, or another does not.
+     *
+     * @param lostForGood by running the job, you confirm that they do not run, and will not start again
+     * @throws IllegalArgumentException if there are none
+     */
+    public HostJob recoverGroups(Collection<NodeId> lostForGood) {
+        return new HostJob(calls, new Job(hosts, new RecoverGroups(Set.copyOf(lostForGood))));
+    }
+
     private static void await(CompletableFuture<Void> step) throws IOException {
         try {
             step.get();
@@ -195,14 +300,8 @@ public final class RemoteHosts {
         return place(host, Requests.of(operation, group, 0, Bytes.utf8(lines)));
     }
 
-    @SuppressWarnings("NullAway") // null is the only value of Void
     private CompletableFuture<Void> place(NodeId host, Frame request) {
-        boolean isKnown = servers.list().all().stream()
-                .anyMatch(each -> each.server().id().equals(host));
-        CompletableFuture<?> found = isKnown ? CompletableFuture.completedFuture(host) : reports();
-        return calls.asChange(found.thenCompose(any -> new SingleCall<Void>(
-                        calls, request, servers.nanoTime() + FOREVER, servers.get(host), reply -> null)
-                .send()));
+        return hosts.change(host, request);
     }
 
     /** Sends a request that hosts know since 0.4.0. */
@@ -210,63 +309,5 @@ public final class RemoteHosts {
         return calls.asChange(place(host, request)
                 .exceptionallyCompose(failure -> failedFuture(
                         Failure.isOfEarlierRelease(failure) ? Failure.needsUpgrade("host " + host) : failure)));
-    }
-
-    /** Asks each address once. A host names its peers before it answers. On the event loop. */
-    private final class Census {
-        final CompletableFuture<List<HostReport>> answer = calls.newAnswer();
-        private final Set<GroupAttachment> asked = new HashSet<>();
-        private final Map<NodeId, HostReport> reports = new TreeMap<>();
-        private final long deadline = calls.deadline();
-        private boolean isRefusedByAll = true;
-        private int pending;
-
-        void askNewHosts() {
-            servers.list().addHosts();
-            for (GroupAttachment host : servers.list().all()) {
-                if (asked.add(host)) {
-                    pending++;
-                    ask(host);
-                }
-            }
-            if (pending > 0 || answer.isDone()) {
-                return;
-            }
-            boolean isAwaiting = !servers.client().addresses().withoutAddress().isEmpty();
-            if (isAwaiting && servers.nanoTime() - deadline < 0) {
-                servers.schedule(Router.CHECK_INTERVAL, this::askNewHosts);
-            } else {
-                finish();
-            }
-        }
-
-        private void ask(GroupAttachment host) {
-            Frame request = Frame.request(Kind.GROUPS, Bytes.EMPTY);
-            var unused = new SingleCall<>(calls, request, host, reply -> HostReports.decode(reply.body()))
-                    .send()
-                    .whenComplete((report, failure) -> servers.schedule(Duration.ZERO, () -> {
-                        NodeId id = host.server().id();
-                        if (failure == null) {
-                            reports.put(id, report);
-                        } else {
-                            isRefusedByAll &= failure instanceof InvalidRequestException;
-                            reports.putIfAbsent(
-                                    id, new HostReport(id, "", List.of(), String.valueOf(failure.getMessage())));
-                        }
-                        pending--;
-                        askNewHosts();
-                    }));
-        }
-
-        private void finish() {
-            if (reports.values().stream().anyMatch(report -> report.problem().isEmpty())) {
-                answer.complete(List.copyOf(reports.values()));
-            } else {
-                String reason =
-                        reports.values().stream().map(HostReport::problem).collect(Collectors.joining("; "));
-                answer.completeExceptionally(
-                        isRefusedByAll ? FailureCode.NOT_ALLOWED.failure(reason) : new UnreachableException(reason));
-            }
-        }
     }
 }

@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -261,7 +262,7 @@ public final class Replicas implements AutoCloseable {
         ReplicaOpener opener = new ReplicaOpener(settings, ports, shared, ownStores, plan, incarnation);
         FirstMembers first = opener.prepare(isRequested);
         NodeRuntime node = opener.start(first, isNew, () -> closed(group));
-        Replica replica = new Replica(group, node);
+        Replica replica = new Replica(group, node, first, plan.filledBy(null));
         synchronized (running) {
             running.put(group, replica);
             observers.forEach(observer -> observer.started(replica));
@@ -289,11 +290,36 @@ public final class Replicas implements AutoCloseable {
      * @param veto runs before and after the node is closed; throws to keep the replica
      */
     public void remove(Replica replica, Runnable veto) {
-        remove(replica.group(), veto, () -> {
-            if (!replica.equals(running.get(replica.group()))) {
-                throw new IllegalStateException("the node of group " + replica.group() + " was closed on " + settings);
-            }
-        });
+        remove(replica.group(), veto, () -> requireRunning(replica));
+    }
+
+    /** Closes the node, lends out its stores, and removes the replica unless that throws. */
+    public void removeAfter(Replica replica, Consumer<ClosedReplica> work) {
+        remove(replica.group(), () -> {}, () -> work.accept(closeNode(replica)));
+    }
+
+    /** Closes the node, and lends out its stores. */
+    public void whileClosed(Replica replica, Consumer<ClosedReplica> work) {
+        claim(replica.group());
+        try {
+            work.accept(closeNode(replica));
+        } finally {
+            release(replica.group());
+        }
+    }
+
+    private ClosedReplica closeNode(Replica replica) {
+        requireRunning(replica);
+        replica.node().close();
+        ReplicaOpener opener =
+                new ReplicaOpener(settings, ports, shared, ownStores, replica.plan(), requireStored(replica.group()));
+        return new ClosedReplica(settings, ports, opener, replica);
+    }
+
+    private void requireRunning(Replica replica) {
+        if (!replica.equals(running.get(replica.group()))) {
+            throw new IllegalStateException("the node of group " + replica.group() + " was closed on " + settings);
+        }
     }
 
     private void remove(GroupId group, Runnable veto, Runnable check) {
@@ -329,7 +355,7 @@ public final class Replicas implements AutoCloseable {
         }
     }
 
-    private synchronized Optional<Incarnation> incarnation(GroupId group) {
+    public synchronized Optional<Incarnation> incarnation(GroupId group) {
         return Optional.ofNullable(stored.get(group));
     }
 
