@@ -10,6 +10,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.model.Suffrage;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -220,6 +221,28 @@ class HostCommandsIT {
         assertThat(succeeds(run("drain", "n3"))).contains("n3 has no replicas");
         assertThat(server(3).host().stored()).isEmpty();
         assertThat(server(2).host().stored()).containsExactly(GroupId.of("far"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--server", "--client"})
+    void observerJoinsAsAVoterAndReplicaOfADeadHostMoves(String option) {
+        way = option;
+        start(1, 2, 3);
+        create("all", 1, 2, 3);
+        for (String group : List.of("joined", "moved")) {
+            create(group, 1);
+            server(2).host().group(group).joinAs(Suffrage.OBSERVER, endpoint(1)).start();
+        }
+        await("(?s)n2 +3 .*n3 +1 .*3 groups, none with trouble", "status");
+
+        assertThat(succeeds(run("group", "join", "joined", "n2"))).contains("n2 votes");
+        server(2).close();
+        assertThat(succeeds(run("group", "move", "moved", "--from", "n2", "--to", "n3")))
+                .contains("host clean n2");
+
+        assertThat(succeeds(run("member", "list", "--group", "moved")))
+                .containsPattern("n3 .*observer")
+                .doesNotContain("n2");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.raftkit.cli.cluster;
 
 import io.raftkit.deployment.CreateGroups;
 import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.Survey;
 import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
@@ -144,6 +145,7 @@ public final class GroupCommand {
             if (isMember) {
                 Joining.awaitReplicas(hosts, List.of(name), host, on::progress);
             }
+            new LeaderSteps(hosts, group, on::progress).promoteObserver(host);
             Joining.await(hosts, name, known.get(0), List.of(host), on::progress);
         }
         on.done("host " + host + " votes in group " + name);
@@ -262,7 +264,11 @@ public final class GroupCommand {
     int move(
             @Mixin ServerOptions on,
             @Parameters(paramLabel = "NAME", description = NAME) GroupId name,
-            @Option(names = "--from", required = true, paramLabel = "HOST", description = "The host that has it.")
+            @Option(
+                            names = "--from",
+                            required = true,
+                            paramLabel = "HOST",
+                            description = "Its host, which may be dead.")
                     NodeId from,
             @Option(
                             names = "--to",
@@ -270,14 +276,24 @@ public final class GroupCommand {
                             paramLabel = "HOST",
                             description = "The id of the host that gets it, or ID=HOST:PORT.")
                     String to)
-            throws IOException {
+            throws IOException, InterruptedException {
         try (HostsAccess hosts = on.hosts()) {
-            SurveyedGroup group = new Deployment(hosts.survey()).group(name, from);
+            Survey survey = hosts.survey();
+            SurveyedGroup group = new Deployment(survey).group(name, from);
             if (!group.members().contains(from) && !group.replicas().containsKey(from)) {
                 throw new IOException("host " + from + " has no replica of group " + name + ", whose members are "
                         + Deployment.names(group.members()));
             }
-            hosts.move(name, from, to, () -> on.progress("waiting until " + to + " has caught up"));
+            try {
+                hosts.move(name, from, to, () -> on.progress("waiting until " + to + " has caught up"));
+            } catch (IOException e) { // another host may reach a source that this command does not
+                if (survey.hosts().containsKey(from)) {
+                    throw e;
+                }
+                on.progress(e.getMessage() + "; the leader moves the group without " + from);
+                new LeaderSteps(hosts, group, on::progress).replace(from, to, survey);
+                on.progress("if " + from + " returns, run 'raftkit host clean " + from + "'");
+            }
         }
         on.done("group " + name + " has moved from " + from + " to " + to);
         return 0;

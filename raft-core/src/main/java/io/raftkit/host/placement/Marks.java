@@ -35,6 +35,7 @@ final class Marks {
     private final @Nullable Path root;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private volatile boolean isDrained;
+    private volatile boolean isUnsaved;
 
     Marks(Site site, @Nullable Path root) {
         this.site = site;
@@ -70,12 +71,23 @@ final class Marks {
     CompletableFuture<Void> setDrained(boolean value) {
         isDrained = value;
         return change(DRAINED, file -> {
+            isUnsaved = true;
             if (value) {
                 DurableFiles.write(file, Bytes.EMPTY);
             } else {
                 DurableFiles.delete(file);
             }
+            isUnsaved = false;
         });
+    }
+
+    /** Repeats a {@link #setDrained} that has failed. From any thread. */
+    void spaceFreed() {
+        if (isUnsaved) {
+            site.loop().execute(() -> {
+                var unused = setDrained(isDrained);
+            });
+        }
     }
 
     void keep(Order order) {

@@ -210,6 +210,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     @Override
     public void removed(GroupId group) {
         arrivals.removed(group);
+        marks.spaceFreed();
     }
 
     /** See {@code RaftHost.move}. */
