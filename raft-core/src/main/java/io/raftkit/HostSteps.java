@@ -24,8 +24,10 @@ final class HostSteps extends LocalHost {
 
     private final Replicas replicas;
     private final Placement placement;
+    private final RecoverySteps recovery;
 
-    HostSteps(RaftHost host, Replicas replicas, Placement placement) {
+    HostSteps(RaftHost host, Replicas replicas, Placement placement, RecoverySteps recovery) {
+        this.recovery = recovery;
         this.placement = placement;
         this.replicas = replicas;
         this.host = host;
@@ -58,7 +60,8 @@ final class HostSteps extends LocalHost {
                         health.isLive() ? status : null,
                         health.reason(),
                         status.configuration().clusterId())
-                .withFirstMembers(firstMembers(group));
+                .withFirstMembers(firstMembers(group))
+                .withLastTerm(replica.node().monitor().lastTerm());
     }
 
     @Override
@@ -72,6 +75,12 @@ final class HostSteps extends LocalHost {
 
     @Override
     public CompletableFuture<Void> run(Step step) {
+        if (step instanceof Step.Recover recover) {
+            return recovery.recover(recover);
+        }
+        if (step instanceof Step.SetAside aside) {
+            return recovery.setAside(aside);
+        }
         if (step instanceof Step.Create create) {
             return CompletableFuture.runAsync(() -> create(create), Runnable::run);
         }
