@@ -4,7 +4,7 @@ import io.raftkit.Consistency;
 import io.raftkit.RaftAccess;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.EventsCall;
-import io.raftkit.client.call.GroupAttachment;
+import io.raftkit.client.call.ServerList;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
@@ -61,9 +61,7 @@ public final class GroupClient implements RaftAccess {
 
     /** The client ports of the group's members as of the last answer; before the first, the listed servers. */
     public List<Endpoint> servers() {
-        return calls.servers().list().members().stream()
-                .map(GroupAttachment::server)
-                .toList();
+        return ServerList.named(calls.servers().list().members());
     }
 
     /** Reports the status of the group's replicas, changes its members and its leader, and makes its backups. */

@@ -2,10 +2,11 @@ package io.raftkit.client;
 
 import io.raftkit.Consistency;
 import io.raftkit.RaftAccess;
+import io.raftkit.client.call.Balancer;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.Connections;
 import io.raftkit.client.call.EventsCall;
-import io.raftkit.client.call.GroupAttachment;
+import io.raftkit.client.call.ServerList;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Applied;
@@ -54,15 +55,24 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
     /**
      * Connects without TLS to servers on this host, for instance {@code n1=:7100}.
      *
-     * @param servers the id of each node, and the address of its {@link ClientPort}; one string may list several,
-     *     separated by commas
+     * @param servers see {@link #connect(ClientOptions, String...)}
      */
     public static RaftClient connect(String... servers) {
+        return connect(ClientOptions.DEFAULTS, servers);
+    }
+
+    /**
+     * Like {@link #connect(ClientOptions, List)}, and an address may lack its id. Such an address may lead to another
+     * server with each connection, as that of a load balancer or a Kubernetes Service does.
+     *
+     * @param servers {@code id=host:port} or {@code host:port}; one string may list several, separated by commas
+     */
+    public static RaftClient connect(ClientOptions options, String... servers) {
         List<Endpoint> endpoints = Stream.of(servers)
                 .flatMap(list -> Stream.of(list.split(",")))
-                .map(server -> Endpoint.parse(server.strip()))
+                .map(server -> Balancer.parse(server.strip()))
                 .toList();
-        return connect(ClientOptions.DEFAULTS, endpoints);
+        return connect(options, endpoints);
     }
 
     /**
@@ -114,9 +124,11 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
 
     /** The servers that this client knows: the listed ones, followed by those that it has learned from the cluster. */
     public List<Endpoint> servers() {
-        return calls.servers().list().all().stream()
-                .map(GroupAttachment::server)
-                .toList();
+        return ServerList.named(calls.servers().list().all());
+    }
+
+    Connections connections() {
+        return connections;
     }
 
     /** The memory that unanswered requests hold. */
@@ -131,7 +143,8 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
 
     /**
      * Access to one group of {@code RaftHost}s, through the thread and the connections of this client. The client finds
-     * the hosts of the group when it is first used, and keeps a small entry for it until it is closed itself.
+     * the hosts of the group when it is first used, and keeps only its {@code lastIndex}
+     * once it is idle and unreferenced.
      *
      * <p>The client's own methods reach the group {@code default}.
      *

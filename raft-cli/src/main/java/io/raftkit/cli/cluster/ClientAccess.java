@@ -56,7 +56,7 @@ final class ClientAccess implements ClusterAccess {
 
     /** The first listed server; for a group, the first that is a member, or any member if none is listed. */
     private NodeId first() throws IOException {
-        if (group == null) {
+        if (group == null && !listed.isEmpty()) {
             return listed.get(0).id();
         }
         get(administration.status()); // finds the members

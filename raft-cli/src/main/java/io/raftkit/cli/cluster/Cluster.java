@@ -31,7 +31,7 @@ public final class Cluster extends ServerOptions {
 
     /** Connects to the cluster that the options select. */
     public ClusterAccess connect() throws IOException {
-        return clientPorts().isEmpty() ? http() : new ClientAccess(client(), clientPorts(), group);
+        return usesClientPorts() ? new ClientAccess(client(), clientPorts(), group) : http();
     }
 
     /** The HTTP server that the options select; for a group, one that has a replica. */

@@ -7,6 +7,7 @@ import io.raftkit.client.ClientOptions;
 import io.raftkit.client.RaftClient;
 import io.raftkit.model.Endpoint;
 import io.raftkit.server.setup.TokenFile;
+import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.TlsOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -23,10 +24,12 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options that select servers and the output format of a command. */
 public class ServerOptions {
@@ -67,9 +70,10 @@ public class ServerOptions {
                 names = "--client",
                 required = true,
                 split = ",",
-                paramLabel = "ID=HOST:PORT",
-                description = "Instead of --server: the client ports of one or more servers.")
-        private List<Endpoint> servers = List.of();
+                paramLabel = "[ID=]HOST:PORT",
+                converter = PortConverter.class,
+                description = "Instead of --server: the client ports of one or more servers, or a load balancer.")
+        private List<String> servers = List.of();
 
         @ArgGroup(exclusive = false)
         private @Nullable Certificates certificates;
@@ -78,6 +82,19 @@ public class ServerOptions {
                 names = "--plain-text",
                 description = "Talk to other machines without TLS. Only if all machines of the network are trusted.")
         private boolean isPlainText;
+    }
+
+    /** Checks a client port while the options are parsed. */
+    static final class PortConverter implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            try {
+                return (text.contains(":") && !text.contains("=") ? HostPort.parse(text) : Endpoint.parse(text))
+                        .toString();
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
     }
 
     /** The files for TLS. */
@@ -95,12 +112,21 @@ public class ServerOptions {
 
     /** Connects to the hosts of groups that the options select. */
     public HostsAccess hosts() throws IOException {
-        return clients == null ? new HttpHosts(server()) : new ClientHosts(client(), clients.servers);
+        return clients == null ? new HttpHosts(server()) : new ClientHosts(client(), clientPorts());
     }
 
-    /** The client ports that the options name; none if they name an HTTP server. */
+    boolean usesClientPorts() {
+        return clients != null;
+    }
+
+    /** The client ports that the options name with an id; none if they name an HTTP server. */
     List<Endpoint> clientPorts() {
-        return clients == null ? List.of() : clients.servers;
+        return clients == null
+                ? List.of()
+                : clients.servers.stream()
+                        .filter(each -> each.contains("="))
+                        .map(Endpoint::parse)
+                        .toList();
     }
 
     /** Connects to the client ports that the options select. */
@@ -122,7 +148,7 @@ public class ServerOptions {
             Path key = tls.key == null ? tls.certificate : tls.key;
             options = options.tls(nameIn(tls.certificate), TlsOptions.pem(tls.certificate, key, trust));
         }
-        return RaftClient.connect(options, clients.servers);
+        return RaftClient.connect(options, clients.servers.toArray(String[]::new));
     }
 
     /** The first DNS name in a certificate, which may follow its key in the file. */

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  */
 public final class AddressBook {
     private final List<Endpoint> listed;
+    private final Balancer balancer;
 
     /** The first address that servers have named for each listed one, if the listed one may be its alias. */
     private final Map<NodeId, Endpoint> aliased = new HashMap<>();
@@ -32,17 +33,26 @@ public final class AddressBook {
     private volatile List<Endpoint> learned = List.of();
     private final CompletableFuture<Void> firstHost = new CompletableFuture<>();
 
-    AddressBook(List<Endpoint> listed) {
+    AddressBook(List<Endpoint> listed, Balancer balancer) {
+        this.balancer = balancer;
         this.listed = listed.stream().distinct().toList();
+    }
+
+    Balancer balancer() {
+        return balancer;
     }
 
     List<Endpoint> listed() {
         return listed;
     }
 
-    /** The hosts that are not listed. From any thread. */
+    /** The hosts that are not listed, and the servers that were found behind a balancer. From any thread. */
     List<Endpoint> learned() {
-        return learned;
+        return balancer.exists()
+                ? Stream.concat(balancer.found().stream(), learned.stream())
+                        .distinct()
+                        .toList()
+                : learned;
     }
 
     /** Whether a server has turned out to be a host of groups. From any thread. */
@@ -92,6 +102,12 @@ public final class AddressBook {
      * @param isOnThisHost whether that server is on the client's host, so that loopback addresses mean the same to both
      */
     List<Endpoint> unlisted(MemberPorts directory, Endpoint source, boolean isOnThisHost) {
+        if (balancer.exists()) {
+            directory.addresses().stream()
+                    .filter(address -> isOnThisHost || !isLoopback(address))
+                    .forEach(balancer::announced);
+            return directory.members().stream().map(balancer::endpoint).toList();
+        }
         boolean isTranslated = directory.addresses().stream().noneMatch(each -> isSame(each, source));
         return directory.addresses().stream()
                 .filter(address -> listed.stream().noneMatch(each -> isSame(each, address))

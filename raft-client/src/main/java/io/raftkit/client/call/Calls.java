@@ -38,9 +38,6 @@ public final class Calls {
 
     private final AtomicBoolean isSweepScheduled = new AtomicBoolean();
 
-    /** Written on the event loop. */
-    private volatile long lastIndex;
-
     Calls(Servers servers) {
         this.servers = servers;
         this.isOwnThread = servers::isOwnThread;
@@ -178,12 +175,10 @@ public final class Calls {
     }
 
     void saw(long index) {
-        if (index > lastIndex) {
-            lastIndex = index;
-        }
+        servers.index().saw(index);
     }
 
     public long lastIndex() {
-        return lastIndex;
+        return servers.index().get();
     }
 }

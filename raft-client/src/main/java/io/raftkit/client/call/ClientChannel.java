@@ -19,8 +19,11 @@ import io.raftkit.client.protocol.ClientHandshake.Welcome;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Limits;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.HostPort;
+import io.raftkit.transport.netty.tls.TlsSecurity;
 import io.raftkit.transport.netty.wire.CertificateNames;
 import io.raftkit.transport.netty.wire.FrameDecoder;
 import io.raftkit.transport.netty.wire.FrameWriter;
@@ -44,18 +47,20 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
     /** Requests are copied into direct memory only up to this limit, and one more. */
     private static final WriteBufferWaterMark WRITE_BUFFER = new WriteBufferWaterMark(128 << 10, 256 << 10);
 
-    private final HostConnection owner;
     private final Endpoint server;
     private final Connections client;
+    /** Null while the {@link Balancer} does not know which server this leads to. */
+    private @Nullable HostConnection owner;
+
     private @Nullable String token;
     private @Nullable Channel channel;
     private @Nullable Welcome welcome;
     private boolean isFlushDue;
     private boolean hasEnded;
 
-    ClientChannel(HostConnection owner, Connections client) {
+    ClientChannel(@Nullable HostConnection owner, Endpoint server, Connections client) {
         this.owner = owner;
-        this.server = owner.server();
+        this.server = server;
         this.client = client;
     }
 
@@ -97,7 +102,11 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
                     @Override
                     protected void initChannel(Channel opened) {
                         channel = opened;
-                        opened.pipeline().addLast(new Arrivals(owner::heard), new FrameDecoder(), ClientChannel.this);
+                        opened.pipeline()
+                                .addLast(
+                                        new Arrivals(ClientChannel.this::heard),
+                                        new FrameDecoder(),
+                                        ClientChannel.this);
                     }
                 }))
                 .connect(address.toSocketAddress());
@@ -106,6 +115,16 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
                 end(String.valueOf(connected.cause().getMessage()));
             }
         });
+    }
+
+    private void heard() {
+        if (owner != null) {
+            owner.heard();
+        }
+    }
+
+    void belongTo(HostConnection connection) {
+        owner = connection;
     }
 
     /** The server's answer to the handshake; null until the connection is ready. */
@@ -142,13 +161,19 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
-        Optional<String> objection = CertificateNames.objection(ctx.channel(), server.id());
+        Optional<String> objection = owner == null && client.security() instanceof TlsSecurity tls
+                ? tls.objectionToUnnamedServer(
+                        ctx.channel(), HostPort.parse(server.address()).toSocketAddress())
+                : CertificateNames.objection(ctx.channel(), server.id());
         if (objection.isPresent()) {
             end(objection.get());
             return;
         }
-        Hello hello =
-                new Hello(server.id(), client.defaultCluster(), String.valueOf(token), ClientHandshake.GROUPS_REVISION);
+        // A refusal names no server, so behind a balancer the client compares the clusters itself.
+        Hello hello = owner == null
+                ? new Hello(server.id(), ClusterId.NONE, String.valueOf(token), ClientHandshake.ANY_SERVER_REVISION)
+                : new Hello(
+                        server.id(), client.defaultCluster(), String.valueOf(token), ClientHandshake.GROUPS_REVISION);
         ctx.writeAndFlush(FrameWriter.frame(ctx.alloc(), ClientHandshake.encode(hello)));
     }
 
@@ -158,9 +183,10 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
         if (hasEnded || frame.isEmpty()) {
             return;
         }
-        if (welcome != null) {
+        if (welcome != null && owner != null) {
             owner.received(frame);
         } else if (ClientHandshake.decodeResponse(frame) instanceof Refusal refusal) {
+            refusal.otherServer().filter(other -> owner == null).ifPresent(other -> identified(ctx, other));
             end(refusal.remedy(), "it refuses the connection: " + refusal.reason());
         } else if (ClientHandshake.decodeResponse(frame) instanceof Welcome welcomed) {
             welcome = welcomed;
@@ -168,13 +194,22 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
             decoder.deliverTo(new FrameDecoder.Aggregator(), Limits.MAX_FRAME_BYTES);
             KeepAlive keepAlive = new KeepAlive(Limits.IDLE_TIMEOUT, client.log());
             ctx.pipeline().addBefore(ctx.pipeline().context(decoder).name(), null, keepAlive);
-            owner.opened();
+            if (owner == null) {
+                identified(ctx, Objects.requireNonNullElse(welcomed.server(), server.id()));
+            } else {
+                owner.opened();
+            }
         }
+    }
+
+    private void identified(ChannelHandlerContext ctx, NodeId id) {
+        CertificateNames.objection(ctx.channel(), id)
+                .ifPresentOrElse(this::end, () -> client.balancer().answered(this, new Endpoint(id, server.address())));
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (ctx.channel().isWritable()) {
+        if (ctx.channel().isWritable() && owner != null) {
             client.schedule(Duration.ZERO, owner::resume); // not within the write that has caused this
         }
     }
@@ -211,10 +246,24 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
             if (channel != null && isFlushDue) {
                 channel.flush(); // the last requests, such as the end of a session
             }
-            owner.ended(remedy, reason);
-            if (channel != null) {
-                channel.close();
+            if (owner == null) {
+                client.balancer().failed(this, remedy, reason);
+            } else {
+                owner.ended(
+                        remedy,
+                        server.equals(owner.server())
+                                ? reason
+                                : "at its own address " + server.address() + ": " + reason);
             }
+            discard();
+        }
+    }
+
+    /** Closes the connection without a report. */
+    void discard() {
+        hasEnded = true;
+        if (channel != null) {
+            channel.close();
         }
     }
 }

@@ -4,6 +4,8 @@ import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +16,9 @@ import java.util.stream.Collectors;
  * Decides which cluster a new client belongs to. After the first server has named one, the client asks the others. It
  * takes the cluster of a majority, or the only one that was named in time. Otherwise it takes none, and its calls fail
  * with the names of all. Used on the event loop.
+ *
+ * <p>A host may return with a replica of a group that was restored or recovered without it. So a cluster on hosts must
+ * show that it can serve, by a leader or by a majority of its members. Until one does, all known hosts are asked.
  */
 final class ClusterChoice {
     /** How many checks of the router the choice waits for silent servers. */
@@ -23,6 +28,11 @@ final class ClusterChoice {
 
     /** An answer still counts after its server has stopped: its restart must not decide for the other cluster. */
     private final Map<NodeId, ClusterId> answers = new TreeMap<>();
+
+    /** The clusters that have shown that they can serve. Those of lone nodes need not. */
+    private final Set<ClusterId> able = new HashSet<>();
+
+    private final Map<ClusterId, List<NodeId>> members = new HashMap<>();
 
     private volatile ClusterId chosen = ClusterId.NONE;
     private boolean hasAsked;
@@ -60,10 +70,18 @@ final class ClusterChoice {
         return true;
     }
 
+    void membersNamed(ClusterId cluster, List<NodeId> named) {
+        members.put(cluster, named);
+    }
+
     /** Chooses if that is possible, after a server has answered or failed. */
     void review() {
         if (!isOpen() && !isWaiting) {
             return;
+        }
+        noteAble();
+        if (able.isEmpty() && (isWaiting || !hasAsked)) {
+            servers.list().addHosts().forEach(GroupAttachment::connect);
         }
         List<GroupAttachment> all = servers.list().all();
         if (!hasAsked) {
@@ -78,10 +96,14 @@ final class ClusterChoice {
                 .collect(Collectors.toSet());
         answers.keySet().retainAll(asked);
         isWaiting &= all.stream().anyMatch(GroupAttachment::isConnecting);
-        Set<ClusterId> named = Set.copyOf(answers.values());
+        Set<ClusterId> named = new HashSet<>(answers.values());
+        if (isWaiting || !Collections.disjoint(named, able)) {
+            named.retainAll(able);
+        }
         for (ClusterId each : named) {
             if (2 * Collections.frequency(answers.values(), each) > asked.size() || (named.size() == 1 && !isWaiting)) {
                 chosen = each;
+                servers.index().belongTo(each);
                 isWaiting = false;
             }
         }
@@ -91,6 +113,22 @@ final class ClusterChoice {
             }
             all.forEach(GroupAttachment::choiceEnded);
         }
+    }
+
+    private void noteAble() {
+        for (GroupAttachment server : servers.list().all()) {
+            ClusterId cluster = answers.get(server.server().id());
+            if (cluster != null
+                    && server.isOpen()
+                    && (!server.isAtHost() || !server.leader().isEmpty() || hasMajority(cluster))) {
+                able.add(cluster);
+            }
+        }
+    }
+
+    private boolean hasMajority(ClusterId cluster) {
+        List<NodeId> all = members.getOrDefault(cluster, List.of());
+        return 2 * all.stream().map(answers::get).filter(cluster::equals).count() > all.size();
     }
 
     private void waitFor(int checks) {

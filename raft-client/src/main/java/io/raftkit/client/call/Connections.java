@@ -18,8 +18,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -40,7 +39,8 @@ public final class Connections {
     private final BackgroundResolver resolver;
     private final AddressBook addresses;
     private final AtomicLong pendingBytes = new AtomicLong();
-    private final Map<String, Calls> groups = new ConcurrentHashMap<>();
+    private final Balancer balancer;
+    private final UsedGroups groups = new UsedGroups(this);
 
     /** Used on the event loop. */
     private final Map<Endpoint, HostConnection> hosts = new HashMap<>();
@@ -69,7 +69,8 @@ public final class Connections {
             return created;
         });
         this.apart = new CallbackThreads(thread + "-callback");
-        this.addresses = new AddressBook(servers);
+        this.balancer = new Balancer(this, servers);
+        this.addresses = new AddressBook(servers, balancer);
     }
 
     ClientSettings options() {
@@ -92,6 +93,19 @@ public final class Connections {
         return resolver;
     }
 
+    Balancer balancer() {
+        return balancer;
+    }
+
+    /** Asks for the token, unless the last request is pending: a supplier that hangs gets no further threads. */
+    CompletableFuture<String> tokenAfter(CompletableFuture<String> last) {
+        return last.isDone() ? CompletableFuture.supplyAsync(options.token(), this::executeApart) : last;
+    }
+
+    public UsedGroups groups() {
+        return groups;
+    }
+
     public AddressBook addresses() {
         return addresses;
     }
@@ -103,12 +117,7 @@ public final class Connections {
 
     /** The calls of a group, or of {@link Frame#HOST}. A group whose cluster has ended begins anew. */
     public Calls calls(String group) {
-        Calls present = groups.get(group);
-        if (present != null && (isClosed || !present.servers().isClosed())) {
-            return present;
-        }
-        Calls calls = groups.compute(
-                group, (name, old) -> Objects.equals(old, present) ? new Calls(new Servers(this, name)) : old);
+        Calls calls = groups.open(group);
         if (isClosed) {
             calls.servers().close(Servers.CLOSED);
         }
@@ -117,7 +126,7 @@ public final class Connections {
 
     /** Whether the client is used for more than one group. */
     boolean isShared() {
-        return groups.size() > (groups.containsKey(Frame.HOST) ? 2 : 1);
+        return groups.hasNamed();
     }
 
     /** The cluster of the group {@code default}, which is the only one of a lone node. */
@@ -188,7 +197,7 @@ public final class Connections {
             }
             isClosed = true;
         }
-        groups.values().forEach(calls -> calls.servers().close(Servers.CLOSED));
+        groups.all().forEach(calls -> calls.servers().close(Servers.CLOSED));
         loop.execute(() -> List.copyOf(hosts.values()).forEach(host -> host.close(Servers.CLOSED)));
         var end = threads.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
         if (!loop.inEventLoop()) {

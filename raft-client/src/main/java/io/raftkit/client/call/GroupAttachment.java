@@ -1,12 +1,9 @@
 package io.raftkit.client.call;
 
-import io.netty.util.collection.LongObjectHashMap;
-import io.netty.util.collection.LongObjectMap;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.protocol.ClientHandshake;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.client.protocol.ClientHandshake.Welcome;
-import io.raftkit.client.protocol.ExecutingQueries;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
@@ -21,7 +18,6 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,14 +44,16 @@ public final class GroupAttachment {
     /** Unsent calls that only this server may get. */
     private final CallQueue waiting = new CallQueue();
 
-    private final LongObjectMap<Call> sent = new LongObjectHashMap<>();
-    private long sentBytes;
+    private final SentCalls sent = new SentCalls();
 
     /** Null unless the group is attached, or being attached. */
     private @Nullable HostConnection host;
 
     /** The number of the attachment; 0 until it was requested. */
     private long attachment;
+
+    /** Whether it opens with the next frame, which names the leader: the {@link ClusterChoice} needs that. */
+    private boolean awaitsLeader;
 
     private boolean isOpen;
     private ClusterId cluster = ClusterId.NONE;
@@ -121,7 +119,11 @@ public final class GroupAttachment {
 
     /** Whether an answer is due from this server. */
     boolean isBusy() {
-        return isConnecting() || !waiting.isEmpty() || sent.values().stream().anyMatch(call -> !call.isWatch());
+        return isConnecting() || !waiting.isEmpty() || sent.has(call -> !call.isWatch());
+    }
+
+    boolean hasCalls() {
+        return isBusy() || sent.bytes() > 0;
     }
 
     /** Whether it is open, and of the client's cluster. A server without a cluster might yet join another one. */
@@ -200,7 +202,7 @@ public final class GroupAttachment {
     private boolean mayWrite(CallQueue queue) {
         return !queue.isEmpty()
                 && !servers.choice().isWaiting()
-                && (sentBytes < WINDOW_BYTES || queue.equals(waiting) || !isAtHost());
+                && (sent.bytes() < WINDOW_BYTES || queue.equals(waiting) || !isAtHost());
     }
 
     private @Nullable RaftException objection(Call call, int maxFrameBytes) {
@@ -219,8 +221,7 @@ public final class GroupAttachment {
     private Frame numbered(Call call, HostConnection open) {
         call.sentTo = this;
         call.number = open.nextNumber();
-        sent.put(call.number, call);
-        sentBytes += call.bytes();
+        sent.add(call);
         if (!call.isWatch() && silence() < 0) {
             silentChecks = 0;
             arrivals = open.arrivals();
@@ -234,12 +235,6 @@ public final class GroupAttachment {
             silentChecks = -1;
         }
         return silentChecks;
-    }
-
-    private @Nullable Call remove(long number) {
-        Call call = sent.remove(number);
-        sentBytes -= call == null ? 0 : call.bytes();
-        return call;
     }
 
     private RaftException unreachable() {
@@ -259,7 +254,7 @@ public final class GroupAttachment {
         if (silence() >= 0) {
             silentChecks++;
         }
-        sent.values().forEach(call -> call.checksWaited++);
+        sent.countCheck();
         Duration time = servers.options().requestTimeout();
         waiting.remove(call -> call.answer().isDone() || now - call.deadline >= 0)
                 .forEach(call -> call.failed(new UnreachableException(server
@@ -273,8 +268,7 @@ public final class GroupAttachment {
 
     /** Whether a call that another server could take has waited for this many checks. */
     boolean hasWaiting(int checks, boolean isWatch) {
-        return sent.values().stream()
-                .anyMatch(call -> call.isMovable() && call.isWatch() == isWatch && call.checksWaited >= checks);
+        return sent.has(call -> call.isMovable() && call.isWatch() == isWatch && call.checksWaited >= checks);
     }
 
     /** Whether a caller has given up a sent call since this method was last called. */
@@ -293,17 +287,12 @@ public final class GroupAttachment {
         Welcome welcome = host == null ? null : host.welcome();
         boolean mayBeReading = welcome != null
                 && welcome.revision() == ClientHandshake.FIRST_REVISION
-                && sent.values().stream().anyMatch(call -> call.bytes() > LONG_REQUEST_BYTES);
+                && sent.has(call -> call.bytes() > LONG_REQUEST_BYTES);
         return !mayBeReading || silentChecks >= StallDetector.LONGEST_PATIENCE;
     }
 
-    /** Notes the {@link ExecutingQueries}. Without them, a query that holds up its second server counts as one. */
     void executes(String text) {
-        for (Call call : sent.values()) {
-            call.isExecuting = ExecutingQueries.areNamedIn(text)
-                    ? ExecutingQueries.includes(text, call.number)
-                    : call.wasAbandoned && call.request.kind() == Kind.READ;
-        }
+        sent.executes(text);
     }
 
     /** Fails the calls that another server can take. A live server keeps the queries that it executes. */
@@ -316,7 +305,7 @@ public final class GroupAttachment {
 
     /** Ends a call whose caller no longer waits, unless it has ended. */
     void giveUp(Call call) {
-        if (remove(call.number) != null) {
+        if (sent.remove(call.number) != null) {
             hasGivenUp = true;
             cancel(List.of(call));
             call.failed(lost(call, "the request was given up"));
@@ -325,11 +314,7 @@ public final class GroupAttachment {
 
     /** Fails the sent calls that match, and returns whether there were any. */
     private boolean end(Predicate<Call> condition, Function<Call, RaftException> failure) {
-        List<Call> ended = sent.values().stream()
-                .filter(condition)
-                .sorted(Comparator.comparingLong(call -> call.number))
-                .toList();
-        ended.forEach(call -> remove(call.number));
+        List<Call> ended = sent.remove(condition);
         cancel(ended);
         ended.forEach(call -> call.failed(failure.apply(call)));
         return !ended.isEmpty();
@@ -358,6 +343,14 @@ public final class GroupAttachment {
     void close(String reason) {
         if (host != null) {
             host.detach(this, Remedy.ANOTHER_SERVER, reason);
+        }
+    }
+
+    /** Ends an attachment without calls, which is no failure. */
+    void release() {
+        if (host != null && host.hasGroups()) {
+            host.release(this);
+            reset();
         }
     }
 
@@ -415,10 +408,18 @@ public final class GroupAttachment {
         HostConnection from = Objects.requireNonNull(host);
         if (frame.kind() == Kind.ATTACH || frame.kind() == Kind.DETACH) {
             if (frame.number() == attachment && frame.kind() == Kind.ATTACH) {
-                opened(clusterIn(frame));
+                awaitsLeader = servers.cluster().equals(ClusterId.NONE)
+                        && !clusterIn(frame).equals(ClusterId.NONE);
+                if (!awaitsLeader) {
+                    opened(clusterIn(frame));
+                }
             } else if (frame.number() == attachment) {
                 from.drop(this, Remedy.of(frame.value()), frame.text());
             }
+        } else if (!isOpen && awaitsLeader && frame.kind() == Kind.LEADER) {
+            leader = frame.text();
+            opened(clusterIn(frame));
+            servers.router().leaderReported(this);
         } else if (!isOpen) {
             return; // of an earlier attachment
         } else if (frame.kind() == Kind.LEADER) {
@@ -433,14 +434,15 @@ public final class GroupAttachment {
                 servers.router().membersLearned();
             } else if (servers.choice().isOpen()) {
                 earlyMembers = frame;
+                servers.choice().membersNamed(cluster, MemberPorts.decode(frame).members());
             }
         } else {
-            boolean wasFull = sentBytes >= WINDOW_BYTES;
-            Call call = remove(frame.number());
+            boolean wasFull = sent.bytes() >= WINDOW_BYTES;
+            Call call = sent.remove(frame.number());
             if (call != null) { // otherwise the client no longer waits
                 answered(call, frame);
             }
-            if (wasFull && sentBytes < WINDOW_BYTES && isAtHost()) {
+            if (wasFull && sent.bytes() < WINDOW_BYTES && isAtHost()) {
                 servers.schedule(Duration.ZERO, this::resume); // after the other replies that have arrived
             }
         }
@@ -465,12 +467,7 @@ public final class GroupAttachment {
     /** The attachment or the attempt has ended. */
     void ended(Remedy next, String reason) {
         boolean wasOpen = isOpen();
-        host = null;
-        attachment = 0;
-        earlyMembers = null;
-        isOpen = false;
-        leader = "";
-        silentChecks = -1;
+        reset();
         remedy = next;
         failedAt = servers.nanoTime();
         lastFailure = reason;
@@ -478,6 +475,16 @@ public final class GroupAttachment {
         end(call -> true, call -> lost(call, reason));
         servers.choice().review();
         servers.router().ended(this, wasOpen);
+    }
+
+    private void reset() {
+        host = null;
+        attachment = 0;
+        earlyMembers = null;
+        awaitsLeader = false;
+        isOpen = false;
+        leader = "";
+        silentChecks = -1;
     }
 
     @Override

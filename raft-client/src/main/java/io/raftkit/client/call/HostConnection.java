@@ -103,11 +103,32 @@ final class HostConnection {
             });
             return;
         }
-        if (token.isDone()) { // a supplier that hangs gets no further threads
-            token = CompletableFuture.supplyAsync(client.options().token(), client::executeApart);
+        if (client.balancer().serves(server)) {
+            client.balancer().find(server);
+        } else {
+            dialAt(server);
         }
-        channel = new ClientChannel(this, client);
+    }
+
+    void dialAt(Endpoint address) {
+        token = client.tokenAfter(token);
+        channel = new ClientChannel(this, address, client);
         channel.open(token);
+    }
+
+    /** Whether a connection that the {@link Balancer} has made to this server is needed. */
+    boolean canUse(ClientChannel made) {
+        Welcome welcome = made.welcome();
+        return welcome != null && !isOpen() && (welcome.hasGroups() || !attached.isEmpty());
+    }
+
+    void adopt(ClientChannel made) {
+        if (channel != null) {
+            channel.discard();
+        }
+        channel = made;
+        made.belongTo(this);
+        opened();
     }
 
     /** Begins to attach a group. Reports nothing to it before it returns. */
@@ -152,13 +173,20 @@ final class HostConnection {
             return;
         }
         if (hasGroups()) {
-            write(group, List.of(new Frame(Kind.DETACH, 0, 0, "", Bytes.EMPTY)));
-            drop(group, remedy, reason);
+            release(group);
+            group.ended(remedy, reason);
         } else if (channel != null && (attached.size() == 1 || group.isGreeted())) {
             channel.end(remedy, reason);
         } else {
             drop(group, remedy, reason);
         }
+    }
+
+    /** Ends the attachment of an idle group at a host, without a report to it. */
+    void release(GroupAttachment group) {
+        write(group, List.of(new Frame(Kind.DETACH, 0, 0, "", Bytes.EMPTY)));
+        attached.remove(group.group());
+        blocked.remove(group);
     }
 
     /** Forgets a group that the server does not serve. */
@@ -237,6 +265,13 @@ final class HostConnection {
         } else if (!client.isClosed()) {
             client.log().warnOnce(toString(), reason);
         }
+        endAttachments(remedy, reason);
+        if (wasHost) {
+            client.hostLost();
+        }
+    }
+
+    void endAttachments(Remedy remedy, String reason) {
         List<GroupAttachment> groups = List.copyOf(attached.values());
         attached.clear();
         blocked.clear();
@@ -244,9 +279,6 @@ final class HostConnection {
             // In a handshake, only a lone node compares clusters.
             boolean isOfOther = remedy == Remedy.NEW_CLIENT && !group.group().equals(DEFAULT);
             group.ended(isOfOther ? Remedy.NO_GROUP : remedy, reason);
-        }
-        if (wasHost) {
-            client.hostLost();
         }
     }
 

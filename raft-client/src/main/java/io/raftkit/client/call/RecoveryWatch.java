@@ -44,15 +44,29 @@ final class RecoveryWatch {
     /** Whether the signs have lasted so long that the other members are not merely restarting. Once per check. */
     boolean check() {
         strangers.removeIf(each -> each.isUsable() || !list.all().contains(each));
-        boolean isSuspected = list.all().stream().noneMatch(GroupAttachment::isUsable)
+        boolean isSuspected = (list.all().stream().noneMatch(GroupAttachment::isUsable) || hasOnlyOldReplicas())
                 && candidates().stream().anyMatch(each -> isForeign(each) && !strangers.contains(each));
         checks = isSuspected ? checks + 1 : 0;
         return checks >= limit;
     }
 
-    /** A group may be restored at hosts that were not its members. */
+    /** Whether the replicas that answer have no leader, and most of their members have left the cluster. */
+    private boolean hasOnlyOldReplicas() {
+        return list.all().stream()
+                        .filter(GroupAttachment::isUsable)
+                        .allMatch(each -> each.isAtHost() && each.leader().isEmpty())
+                && 2
+                                * list.members().stream()
+                                        .filter(each -> isForeign(each) || each.needs(Remedy.NO_GROUP))
+                                        .count()
+                        >= list.members().size();
+    }
+
+    /** A group may be restored at hosts that were not its members, and a balancer may lead to new servers. */
     private List<GroupAttachment> candidates() {
-        return list.members().stream().anyMatch(each -> each.needs(Remedy.NO_GROUP)) ? list.all() : list.members();
+        return list.isBalanced() || list.members().stream().anyMatch(each -> each.needs(Remedy.NO_GROUP))
+                ? list.all()
+                : list.members();
     }
 
     /** A server of the client's cluster has just reported a leader. */

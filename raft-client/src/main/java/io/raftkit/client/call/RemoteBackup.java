@@ -29,7 +29,10 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
     private final NodeId server;
     private final long id = ThreadLocalRandom.current().nextLong();
     private boolean isBegun;
-    private boolean isServed;
+    private volatile boolean isServed;
+
+    /** While it is registered, the group stays attached, however slowly the backup is read. */
+    private final Runnable onClose = () -> isServed = false;
 
     private RemoteBackup(Calls calls, NodeId server) {
         this.calls = calls;
@@ -44,6 +47,9 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
     public static CompletableFuture<SnapshotStream> openAtAny(Calls calls, Supplier<CompletableFuture<?>> locate) {
         Servers servers = calls.servers();
         return open(calls, () -> {
+            if (servers.ids().isEmpty()) {
+                await(locate.get());
+            }
             List<NodeId> known = servers.ids();
             try {
                 return openAtFirst(calls, known);
@@ -51,9 +57,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
                 if (!servers.client().addresses().hasHosts() && !servers.isQuietWhenIdle()) {
                     throw e;
                 }
-                if (locate.get().handle((status, failure) -> failure).join() instanceof RaftException failure) {
-                    throw failure;
-                }
+                await(locate.get());
                 List<NodeId> found = servers.ids();
                 if (known.containsAll(found)) {
                     throw e;
@@ -61,6 +65,12 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
                 return openAtFirst(calls, found);
             }
         });
+    }
+
+    private static void await(CompletableFuture<?> request) {
+        if (request.handle((status, failure) -> failure).join() instanceof RaftException failure) {
+            throw failure;
+        }
     }
 
     /** Waits for the servers on a new thread. */
@@ -119,6 +129,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
                 throw new IOException(reason, FailureCode.UNSUPPORTED.failure(reason));
             }
             isServed = true;
+            calls.servers().onClose(onClose);
             return piece;
         } catch (ExecutionException e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
@@ -138,6 +149,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
 
     @Override
     public void close() {
+        calls.servers().forget(onClose);
         if (isServed) { // an earlier release would take another snapshot
             isServed = false;
             var unused = send(Requests.END_BACKUP);

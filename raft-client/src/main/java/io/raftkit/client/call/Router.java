@@ -56,6 +56,9 @@ public final class Router {
     /** Whether the calls have last failed because no host has the group. Read on any thread. */
     private volatile boolean isGroupUnknown;
 
+    /** Whether a call has come since {@link #releaseIfUnused}. */
+    private boolean wasUsed;
+
     private boolean isChecking;
     private long checks;
 
@@ -85,6 +88,7 @@ public final class Router {
             calls.forEach(call -> call.failed(servers.stopped()));
             return;
         }
+        wasUsed = true;
         for (Call call : calls) {
             if (call.target == null) {
                 queue.add(call);
@@ -168,6 +172,9 @@ public final class Router {
     void ended(GroupAttachment server, boolean wasOpen) {
         if (servers.isClosed()) {
             return;
+        }
+        if (Balancer.isAny(server.server())) {
+            list.replaceUnnamed();
         }
         if (wasOpen && server.equals(present)) {
             returnToSessions();
@@ -266,6 +273,14 @@ public final class Router {
     /** Watches need no checks at a host: it fails those that it cannot serve, and a silent connection is closed. */
     private boolean isIdle() {
         return queue.isEmpty() && shunned.isEmpty() && list.all().stream().noneMatch(GroupAttachment::isBusy);
+    }
+
+    /** Detaches the group if it had no call since the last time. The next call attaches it again. */
+    void releaseIfUnused() {
+        if (!wasUsed && !isChecking && list.all().stream().noneMatch(GroupAttachment::hasCalls)) {
+            list.all().forEach(GroupAttachment::release);
+        }
+        wasUsed = false;
     }
 
     private void check() {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 
 /**
  * The addresses that a client knows: those that its user has listed, which it keeps for good, followed by those that it
- * has learned from the cluster. Changed on the event loop, read on any thread.
+ * has learned from the cluster. Thread-safe, but only {@link #expect} changes it outside the event loop.
  */
 public final class ServerList {
     private final AddressBook addresses;
@@ -28,6 +28,37 @@ public final class ServerList {
                 .map(each -> create.apply(each, true))
                 .toList();
         this.members = all;
+        replaceUnnamed();
+    }
+
+    /** Replaces the addresses without an id by the servers behind them, once these are found. */
+    synchronized void replaceUnnamed() {
+        List<Endpoint> found = addresses.balancer().found();
+        List<GroupAttachment> next = new ArrayList<>(all);
+        if (!found.isEmpty() && next.removeIf(each -> Balancer.isAny(each.server()))) {
+            addMissing(found, next);
+            all = List.copyOf(next);
+            members = configurationIndex == 0 ? all : members;
+        }
+    }
+
+    /** Until the members are known, any server that the caller names may be behind the balancer. */
+    synchronized void expect(NodeId id) {
+        if (isBalanced() && configurationIndex == 0) {
+            add(List.of(addresses.balancer().endpoint(id)));
+        }
+    }
+
+    boolean isBalanced() {
+        return addresses.balancer().exists();
+    }
+
+    /** The endpoints of those that have an id. */
+    public static List<Endpoint> named(List<GroupAttachment> servers) {
+        return servers.stream()
+                .map(GroupAttachment::server)
+                .filter(each -> !Balancer.isAny(each))
+                .toList();
     }
 
     public List<GroupAttachment> all() {
@@ -65,24 +96,35 @@ public final class ServerList {
      * @param isOnThisHost whether that server is on the client's host, so that loopback addresses mean the same to both
      */
     void learn(MemberPorts directory, Endpoint source, boolean isOnThisHost) {
-        if (directory.configurationIndex() < configurationIndex) {
-            return;
+        if (directory.configurationIndex() >= configurationIndex) {
+            update(directory, addresses.unlisted(directory, source, isOnThisHost))
+                    .forEach(each -> each.close("it has left or moved"));
         }
+    }
+
+    /** Returns the servers that were removed. */
+    private synchronized List<GroupAttachment> update(MemberPorts directory, List<Endpoint> unlisted) {
         configurationIndex = directory.configurationIndex();
         List<GroupAttachment> before = all;
         List<GroupAttachment> next = new ArrayList<>(before);
-        next.removeIf(each -> !each.isListed() && isOutdated(each.server(), directory));
-        addMissing(addresses.unlisted(directory, source, isOnThisHost), next);
+        next.removeIf(
+                each -> !each.isListed() && !unlisted.contains(each.server()) && isOutdated(each.server(), directory));
+        addMissing(unlisted, next);
         all = List.copyOf(next);
         next.removeIf(each -> !directory.members().contains(each.server().id()));
         members = next.isEmpty() ? all : List.copyOf(next);
-        before.stream().filter(each -> !all.contains(each)).forEach(each -> each.close("it has left or moved"));
+        return before.stream().filter(each -> !all.contains(each)).toList();
     }
 
     /** Adds all hosts that the client has heard of, until it learns the members again. Returns the new ones. */
     public List<GroupAttachment> addHosts() {
+        addresses.balancer().explore();
+        return add(addresses.learned());
+    }
+
+    private synchronized List<GroupAttachment> add(List<Endpoint> servers) {
         List<GroupAttachment> next = new ArrayList<>(all);
-        addMissing(addresses.learned(), next);
+        addMissing(servers, next);
         List<GroupAttachment> added = next.subList(all.size(), next.size());
         all = List.copyOf(next);
         return added;

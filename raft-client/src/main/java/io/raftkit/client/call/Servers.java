@@ -26,6 +26,8 @@ public final class Servers {
     private final Bytes prefix;
     private final ServerList list;
     private final Router router;
+    private final HighestIndex index;
+    private final Calls calls;
     private final Mailbox<Call> mailbox;
     private final Set<Runnable> onClose = ConcurrentHashMap.newKeySet();
     private final ClusterChoice choice = new ClusterChoice(this);
@@ -34,7 +36,8 @@ public final class Servers {
     private final AtomicReference<@Nullable String> end = new AtomicReference<>();
 
     /** {@code group} is the name of a group, or {@link Frame#HOST}. */
-    Servers(Connections client, String group) {
+    Servers(Connections client, String group, HighestIndex index) {
+        this.index = index;
         this.client = client;
         this.group = group;
         this.prefix = Frame.prefix(group);
@@ -42,6 +45,15 @@ public final class Servers {
                 new ServerList(client.addresses(), (server, isListed) -> new GroupAttachment(server, isListed, this));
         this.router = new Router(this, list);
         this.mailbox = new Mailbox<>(client.loop(), router::take);
+        this.calls = new Calls(this);
+    }
+
+    Calls calls() {
+        return calls;
+    }
+
+    HighestIndex index() {
+        return index;
     }
 
     public Connections client() {
@@ -85,12 +97,16 @@ public final class Servers {
     List<NodeId> ids() {
         return Stream.concat(Stream.of(router.present()), list.members().stream())
                 .map(each -> each.server().id())
+                .filter(id -> !id.equals(Balancer.ANY))
                 .distinct()
                 .toList();
     }
 
     /** See {@link ServerList#get}. */
     public GroupAttachment get(NodeId id) {
+        if (!group.equals(Frame.HOST)) {
+            list.expect(id);
+        }
         return list.get(id);
     }
 
@@ -148,6 +164,11 @@ public final class Servers {
         }
     }
 
+    /** Whether something that ends with the group is open, such as a session or a backup. */
+    boolean hasDependents() {
+        return !onClose.isEmpty();
+    }
+
     /** Removes an action that was registered with {@link #onClose}. */
     public void forget(Runnable action) {
         onClose.remove(action);
@@ -168,6 +189,7 @@ public final class Servers {
 
     /** Ends the sessions and calls of this group. */
     void close(String reason) {
+        index.end();
         if (end.compareAndSet(null, reason)) {
             onClose.forEach(Runnable::run);
             client.execute(router::close);

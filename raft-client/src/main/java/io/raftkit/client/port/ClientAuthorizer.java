@@ -116,7 +116,7 @@ public final class ClientAuthorizer implements RiskSource {
                     : "";
             refusal = new Refusal(
                     Remedy.RIGHT_TOKEN, hello.token().isEmpty() ? "it needs a token" : "the token is wrong" + hint);
-        } else if (!hello.server().equals(server)) {
+        } else if (!hello.server().equals(server) && !hello.acceptsAnyServer()) {
             refusal = new Refusal(Remedy.ANOTHER_SERVER, "this is " + server + ", not " + hello.server());
         } else if (!hello.cluster().equals(ClusterId.NONE)
                 && !cluster.equals(ClusterId.NONE)

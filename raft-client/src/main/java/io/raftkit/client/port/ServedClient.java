@@ -161,9 +161,9 @@ public final class ServedClient extends ChannelInboundHandlerAdapter {
         takesNews = hello.revision() > ClientHandshake.FIRST_REVISION;
         origin = AuditLog.origin(ctx.channel().remoteAddress());
         role = authorizer.roleOf(token);
-        int revision = protocol.revision();
-        ctx.writeAndFlush(FrameWriter.frame(
-                ctx.alloc(), ClientHandshake.encode(new Welcome(cluster, Limits.MAX_FRAME_BYTES, revision))));
+        Welcome welcome = new Welcome(
+                cluster, Limits.MAX_FRAME_BYTES, protocol.revision(), hello.acceptsAnyServer() ? server.id() : null);
+        ctx.writeAndFlush(FrameWriter.frame(ctx.alloc(), ClientHandshake.encode(welcome)));
         FrameDecoder decoder = ctx.pipeline().get(FrameDecoder.class);
         decoder.deliverTo(new FrameDecoder.Aggregator(), Limits.MAX_FRAME_BYTES);
         ctx.pipeline().addBefore(ctx.pipeline().context(decoder).name(), null, new KeepAlive(Limits.IDLE_TIMEOUT, log));

@@ -8,8 +8,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The first frame in each direction. Both begin with the same four bytes and the protocol's version, which must be
@@ -27,6 +31,9 @@ public final class ClientHandshake {
      */
     public static final int GROUPS_REVISION = 2;
 
+    /** The client has dialled an address without an id: any server may accept it, and then names itself. */
+    public static final int ANY_SERVER_REVISION = 3;
+
     private static final int MAGIC = 0x524B_4331;
     private static final byte VERSION = 1;
 
@@ -41,6 +48,10 @@ public final class ClientHandshake {
     public record Hello(NodeId server, ClusterId cluster, String token, int revision) {
         public Hello(NodeId server, ClusterId cluster, String token) {
             this(server, cluster, token, FIRST_REVISION);
+        }
+
+        public boolean acceptsAnyServer() {
+            return revision == ANY_SERVER_REVISION;
         }
 
         @Override
@@ -58,8 +69,17 @@ public final class ClientHandshake {
      * @param cluster the identity of the cluster; {@code NONE} if it is not bootstrapped yet
      * @param maxFrameBytes the longest frame that the server accepts
      * @param revision the server's
+     * @param server its id, if the client accepts any server; null before 0.4.0
      */
-    public record Welcome(ClusterId cluster, int maxFrameBytes, int revision) implements Response {
+    public record Welcome(
+            ClusterId cluster,
+            int maxFrameBytes,
+            int revision,
+            @Nullable NodeId server) implements Response {
+        public Welcome(ClusterId cluster, int maxFrameBytes, int revision) {
+            this(cluster, maxFrameBytes, revision, null);
+        }
+
         public boolean hasGroups() {
             return revision >= GROUPS_REVISION;
         }
@@ -71,7 +91,15 @@ public final class ClientHandshake {
      * @param remedy the action that the client can take
      * @param reason an explanation for the client's user
      */
-    public record Refusal(Remedy remedy, String reason) implements Response {}
+    public record Refusal(Remedy remedy, String reason) implements Response {
+        private static final Pattern OTHER_SERVER = Pattern.compile("this is ([-.\\w]{1,64}), not .*");
+
+        /** The server that has refused, if the client has asked for another one. */
+        public Optional<NodeId> otherServer() {
+            Matcher found = OTHER_SERVER.matcher(reason);
+            return found.matches() ? Optional.of(NodeId.of(found.group(1))) : Optional.empty();
+        }
+    }
 
     /** The action that a refused client can take. */
     public enum Remedy {
@@ -127,6 +155,9 @@ public final class ClientHandshake {
                 write(welcome.cluster(), target);
                 target.writeInt(welcome.maxFrameBytes());
                 writeRevision(welcome.revision(), target);
+                if (welcome.server() != null) {
+                    target.writeUTF(welcome.server().value());
+                }
             } else if (response instanceof Refusal refusal) {
                 target.writeByte(refusal.remedy().code);
                 target.writeUTF(refusal.reason());
@@ -155,7 +186,7 @@ public final class ClientHandshake {
         return decode(frame, "server for clients", source -> {
             byte status = source.readByte();
             return status == 0
-                    ? new Welcome(cluster(source), source.readInt(), revision(source))
+                    ? new Welcome(cluster(source), source.readInt(), revision(source), server(source))
                     : new Refusal(Remedy.of(status), source.readUTF());
         });
     }
@@ -201,6 +232,10 @@ public final class ClientHandshake {
         if (revision != FIRST_REVISION) {
             target.writeByte(revision);
         }
+    }
+
+    private static @Nullable NodeId server(DataInputStream source) throws IOException {
+        return source.available() == 0 ? null : NodeId.of(source.readUTF());
     }
 
     private static int revision(DataInputStream source) throws IOException {

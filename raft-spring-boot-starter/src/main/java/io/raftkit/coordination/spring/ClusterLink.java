@@ -7,7 +7,6 @@ import io.raftkit.client.ClientOptions;
 import io.raftkit.client.RaftClient;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.error.RaftException;
-import io.raftkit.model.Endpoint;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.spi.StateMachine;
@@ -90,9 +89,7 @@ final class ClusterLink implements AutoCloseable {
         }
         ClientOptions options = clientOptions(given, tls);
         RaftClient client = SetupException.using(
-                "servers",
-                () -> RaftClient.connect(
-                        options, given.servers().stream().map(Endpoint::parse).toList()));
+                "servers", () -> RaftClient.connect(options, given.servers().toArray(String[]::new)));
         try {
             return new ClusterLink(
                     SetupException.using("session-timeout", () -> Coordination.on(client, given.sessionTimeout())),

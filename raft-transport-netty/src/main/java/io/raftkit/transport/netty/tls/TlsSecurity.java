@@ -8,12 +8,19 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.RiskSource;
+import io.raftkit.transport.netty.wire.CertificateNames;
 import java.net.InetSocketAddress;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** TLS on every connection, each with the newest certificate at that time. */
@@ -69,6 +76,40 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
     /** For HTTPS requests to other members. It follows changes of the trusted authorities. */
     public HttpsTrust httpsTrust() {
         return new HttpsTrust(() -> contexts.get().trust());
+    }
+
+    /**
+     * Why the other side of a dialled connection may be no server, for a client that expects no particular id. A trusted
+     * certificate is enough only if this client's own would not pass as a server's. Otherwise it must name the host.
+     */
+    public Optional<String> objectionToUnnamedServer(Channel channel, InetSocketAddress dialled) {
+        SSLSession session = channel.pipeline().get(SslHandler.class).engine().getSession();
+        try {
+            if (isOnlyForClients(session.getLocalCertificates())
+                    || CertificateNames.namesHost((X509Certificate) session.getPeerCertificates()[0], dialled)) {
+                return Optional.empty();
+            }
+        } catch (SSLPeerUnverifiedException | CertificateException e) {
+            return Optional.of("TLS: " + e.getMessage());
+        }
+        return Optional.of("its certificate could be a client's: add " + dialled.getHostString()
+                + " to the names in the servers' certificates, or give the clients an authority of their own, or only"
+                + " the use clientAuth (docs/SECURITY.md)");
+    }
+
+    /** {@code own} is null if the other side has asked for no certificate. */
+    private boolean isOnlyForClients(Certificate @Nullable [] own) throws CertificateException {
+        if (own == null) {
+            return false;
+        }
+        X509Certificate[] chain = Arrays.copyOf(own, own.length, X509Certificate[].class);
+        chain[0].checkValidity();
+        try {
+            contexts.get().trust().checkServerTrusted(chain, "UNKNOWN"); // the type of all key exchanges in TLS 1.3
+            return false;
+        } catch (CertificateException e) {
+            return true;
+        }
     }
 
     private SslHandler handler(SslContext context, Channel channel) {

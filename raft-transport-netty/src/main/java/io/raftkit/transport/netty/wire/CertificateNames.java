@@ -3,6 +3,7 @@ package io.raftkit.transport.netty.wire;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.raftkit.model.NodeId;
+import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -17,16 +18,28 @@ public final class CertificateNames {
     private static final AttributeKey<Set<String>> PEER_NAMES =
             AttributeKey.valueOf(CertificateNames.class, "PEER_NAMES");
     private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
 
     private CertificateNames() {}
 
     /** The node ids; none if the certificate has no SAN extension, or an invalid one. */
     public static Set<String> of(X509Certificate certificate) {
+        return names(certificate, DNS_NAME);
+    }
+
+    /** Whether the certificate has the name or the IP address that was dialled. Wildcards do not count. */
+    public static boolean namesHost(X509Certificate certificate, InetSocketAddress dialled) {
+        return dialled.isUnresolved()
+                ? of(certificate).stream().anyMatch(dialled.getHostString()::equalsIgnoreCase)
+                : names(certificate, IP_ADDRESS).contains(dialled.getAddress().getHostAddress());
+    }
+
+    private static Set<String> names(X509Certificate certificate, int type) {
         Set<String> names = new TreeSet<>();
         try {
             Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
             for (List<?> each : alternatives == null ? List.<List<?>>of() : alternatives) {
-                if (each.get(0).equals(DNS_NAME)) {
+                if (each.get(0).equals(type)) {
                     names.add(String.valueOf(each.get(1)));
                 }
             }

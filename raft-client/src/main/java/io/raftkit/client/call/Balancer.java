@@ -1,0 +1,235 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.NodeId;
+import io.raftkit.transport.netty.HostPort;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reaches servers through addresses without an id, where each connection may lead to another one. The rest of the
+ * client sees ordinary servers, such as {@code n2=balancer:7100}. While one of them lacks a connection, this class
+ * dials again and again, and gives each connection to the server that has answered it. If the balancer does not lead
+ * to a server, the server's own address is tried last.
+ *
+ * <p>Until servers are found, an endpoint with the id {@link #ANY} stands for them. Used on the event loop.
+ */
+public final class Balancer {
+    static final NodeId ANY = NodeId.of("any-server");
+
+    /** A balancer that chooses at random misses a running server in fewer than one of 3,000 searches. */
+    private static final int ATTEMPTS_PER_SERVER = 8;
+
+    /** The first search ends after this many attempts without a new server, and each after as many failures in a row. */
+    private static final int FRUITLESS_ATTEMPTS = 5;
+
+    /** An attempt that hangs holds up the next one for this time. */
+    private static final Duration STAGGER = Duration.ofMillis(250);
+
+    /** A server that was missed earns a further attempt in this time, so that a dead one causes few connections. */
+    private static final long NANOS_PER_ATTEMPT = TimeUnit.SECONDS.toNanos(1);
+
+    /** The search for one server. */
+    private static final class Wanted {
+        int attempts;
+        int failuresInARow;
+    }
+
+    private final Connections client;
+    private final List<String> addresses;
+    private final Map<NodeId, Endpoint> endpoints = new ConcurrentHashMap<>();
+    private final Map<NodeId, String> ownAddresses = new HashMap<>();
+    private final Map<NodeId, Long> missedAt = new HashMap<>();
+    private final Map<Endpoint, Wanted> wanted = new LinkedHashMap<>();
+    private final Set<Endpoint> reached = new CopyOnWriteArraySet<>();
+    private volatile boolean hasExplored;
+
+    /** The attempt that the next one waits for. */
+    private @Nullable ClientChannel latest;
+
+    private CompletableFuture<String> token = CompletableFuture.completedFuture("");
+    private long dialledAt = System.nanoTime();
+    private int turn;
+
+    Balancer(Connections client, List<Endpoint> listed) {
+        this.client = client;
+        this.addresses = listed.stream()
+                .filter(Balancer::isAny)
+                .map(Endpoint::address)
+                .distinct()
+                .toList();
+    }
+
+    /** Parses {@code id=host:port} or {@code host:port}. */
+    public static Endpoint parse(String text) {
+        if (text.contains("=")) {
+            return Endpoint.parse(text);
+        }
+        try {
+            return new Endpoint(ANY, HostPort.parse(text).toString());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "expected id=address, for instance n1=host1:7000, not '" + text
+                            + "'; only host:port may stand without an id",
+                    e);
+        }
+    }
+
+    /** Whether this is an address without an id, and so no server. */
+    public static boolean isAny(Endpoint endpoint) {
+        return endpoint.id().equals(ANY);
+    }
+
+    /** Whether the client has an address without an id. From any thread. */
+    boolean exists() {
+        return !addresses.isEmpty();
+    }
+
+    /** Whether the connections to this server are made here. */
+    boolean serves(Endpoint server) {
+        return isAny(server) || server.equals(endpoints.get(server.id()));
+    }
+
+    /** The name of a server behind the balancer. From any thread. */
+    Endpoint endpoint(NodeId id) {
+        return endpoint(id, addresses.get(0));
+    }
+
+    private Endpoint endpoint(NodeId id, String address) {
+        return endpoints.computeIfAbsent(id, same -> new Endpoint(id, address));
+    }
+
+    /** The servers that have answered, and were not missed since; none during the first search. From any thread. */
+    List<Endpoint> found() {
+        return hasExplored ? List.copyOf(reached) : List.of();
+    }
+
+    /** Notes the address that a server has announced. */
+    void announced(Endpoint server) {
+        if (addresses.stream().noneMatch(each -> AddressBook.isSame(server, new Endpoint(server.id(), each)))) {
+            ownAddresses.put(server.id(), server.address());
+        }
+    }
+
+    /** Begins to search for a server. Reports nothing to its connection before it returns. */
+    void find(Endpoint server) {
+        wanted.putIfAbsent(server, new Wanted());
+        dialIfWanted();
+    }
+
+    /** Looks for a further server, because the known ones may not name it. */
+    void explore() {
+        if (hasExplored && System.nanoTime() - dialledAt > NANOS_PER_ATTEMPT) {
+            dial(ANY);
+        }
+    }
+
+    private void dialIfWanted() {
+        if (latest == null && !wanted.isEmpty() && !client.isClosed()) {
+            // Servers before 0.4.0 accept only their own id.
+            List<Endpoint> all = List.copyOf(wanted.keySet());
+            dial(all.stream()
+                    .filter(reached::contains)
+                    .findFirst()
+                    .orElse(all.get(0))
+                    .id());
+        }
+    }
+
+    private void dial(NodeId guess) {
+        turn = (turn + 1) % addresses.size();
+        dialledAt = System.nanoTime();
+        token = client.tokenAfter(token);
+        ClientChannel attempt = new ClientChannel(null, new Endpoint(guess, addresses.get(turn)), client);
+        latest = attempt;
+        attempt.open(token);
+        client.schedule(STAGGER, () -> goOnAfter(attempt));
+    }
+
+    private void goOnAfter(ClientChannel attempt) {
+        if (attempt.equals(latest)) {
+            latest = null;
+            dialIfWanted();
+        }
+    }
+
+    /** An attempt has led to this server, which may have refused it. */
+    void answered(ClientChannel attempt, Endpoint answering) {
+        Endpoint server = endpoint(answering.id(), answering.address());
+        boolean isNew = reached.add(server);
+        missedAt.remove(server.id());
+        HostConnection connection = client.to(server);
+        if (connection.canUse(attempt)) {
+            wanted.remove(server);
+            connection.adopt(attempt);
+        } else {
+            attempt.discard();
+        }
+        wanted.forEach((each, search) -> {
+            search.failuresInARow = 0;
+            search.attempts = isNew && isAny(each) ? 0 : search.attempts + 1;
+        });
+        endSearches(Remedy.ANOTHER_SERVER, "this address leads only to other servers");
+        goOnAfter(attempt);
+    }
+
+    /** An attempt has ended before a server has named itself. */
+    void failed(ClientChannel attempt, Remedy remedy, String reason) {
+        wanted.values().forEach(search -> {
+            search.failuresInARow++;
+            search.attempts++;
+        });
+        endSearches(remedy, reason);
+        goOnAfter(attempt);
+    }
+
+    private void endSearches(Remedy remedy, String reason) {
+        List<Endpoint> ended = wanted.entrySet().stream()
+                .filter(each -> each.getValue().failuresInARow >= fruitlessAttempts()
+                        || each.getValue().attempts >= maxAttempts(each.getKey()))
+                .map(Map.Entry::getKey)
+                .toList();
+        ended.forEach(wanted::remove);
+        ended.forEach(server -> endSearch(server, remedy, reason));
+    }
+
+    private int fruitlessAttempts() {
+        return Math.max(FRUITLESS_ATTEMPTS, addresses.size());
+    }
+
+    private long maxAttempts(Endpoint server) {
+        if (isAny(server)) {
+            return fruitlessAttempts();
+        }
+        long all = (long) ATTEMPTS_PER_SERVER * (reached.size() + 1);
+        Long missed = missedAt.get(server.id());
+        return missed == null ? all : Math.min(all, 2 + (System.nanoTime() - missed) / NANOS_PER_ATTEMPT);
+    }
+
+    private void endSearch(Endpoint server, Remedy remedy, String reason) {
+        HostConnection connection = client.to(server);
+        if (isAny(server) && !reached.isEmpty()) {
+            hasExplored = true;
+            connection.endAttachments(Remedy.ANOTHER_SERVER, "it stands for " + reached);
+            return;
+        }
+        reached.remove(server);
+        missedAt.put(server.id(), System.nanoTime());
+        String own = ownAddresses.get(server.id());
+        if (own == null || remedy == Remedy.RIGHT_TOKEN) {
+            connection.ended(remedy, reason);
+        } else {
+            connection.dialAt(new Endpoint(server.id(), own));
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.raftkit.client.call;
+
+import io.netty.util.collection.LongObjectHashMap;
+import io.netty.util.collection.LongObjectMap;
+import io.raftkit.client.protocol.ExecutingQueries;
+import io.raftkit.client.protocol.Frame.Kind;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The calls of one group that one server has got, and not answered. Used on the event loop. */
+final class SentCalls {
+    private final LongObjectMap<Call> byNumber = new LongObjectHashMap<>();
+    private long bytes;
+
+    long bytes() {
+        return bytes;
+    }
+
+    void add(Call call) {
+        byNumber.put(call.number, call);
+        bytes += call.bytes();
+    }
+
+    boolean has(Predicate<Call> condition) {
+        return byNumber.values().stream().anyMatch(condition);
+    }
+
+    @Nullable
+    Call remove(long number) {
+        Call call = byNumber.remove(number);
+        bytes -= call == null ? 0 : call.bytes();
+        return call;
+    }
+
+    /** Returns the removed calls in the order in which they were sent. */
+    List<Call> remove(Predicate<Call> condition) {
+        List<Call> ended = byNumber.values().stream()
+                .filter(condition)
+                .sorted(Comparator.comparingLong(call -> call.number))
+                .toList();
+        ended.forEach(call -> remove(call.number));
+        return ended;
+    }
+
+    void countCheck() {
+        byNumber.values().forEach(call -> call.checksWaited++);
+    }
+
+    /** Notes the {@link ExecutingQueries}. Without them, a query that holds up its second server counts as one. */
+    void executes(String text) {
+        for (Call call : byNumber.values()) {
+            call.isExecuting = ExecutingQueries.areNamedIn(text)
+                    ? ExecutingQueries.includes(text, call.number)
+                    : call.wasAbandoned && call.request.kind() == Kind.READ;
+        }
+    }
+}
