@@ -1,5 +1,6 @@
 package io.raftkit.client;
 
+import java.util.List;
 import io.raftkit.model.Endpoint;
 import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Forwards TCP connections to a server on loopback. It can fall silent, or limit the rate towards the server. */
 final class Relay implements AutoCloseable {
-    private final Endpoint server;
+    private final List<Endpoint> servers;
     private final ServerSocket listening;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesToServer = new AtomicLong();
@@ -27,16 +28,19 @@ final class Relay implements AutoCloseable {
         void run() throws IOException;
     }
 
-    Relay(Endpoint server) throws IOException {
-        this.server = server;
+    Relay(Endpoint server) throws IOException { this(List.of(server)); }
+
+/** A load balancer that takes the servers in turn, also those that are down. */
+Relay(List<Endpoint> servers) throws IOException { this.servers = servers;
         this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         start(this::accept);
     }
 
     /** The server's id with the address of this relay. */
     Endpoint endpoint() {
-        return new Endpoint(server.id(), ":" + listening.getLocalPort());
-    }
+        return new Endpoint(servers.get(0).id(), address()); }
+
+String address() { return ":" + listening.getLocalPort(); }
 
     void silence() {
         isSilent = true;
@@ -61,18 +65,19 @@ final class Relay implements AutoCloseable {
     }
 
     private void accept() throws IOException {
-        while (true) {
-            Socket client = listening.accept();
-            sockets.add(client);
+        for (int turn = 0; ; turn++) {
+Socket client = listening.accept();
+try { forward(client, servers.get(turn % servers.size())); } catch (IOException e) { client.close(); } } }
+
+private void forward(Socket client, Endpoint server) throws IOException {
             Socket target = new Socket(
                     InetAddress.getLoopbackAddress(),
                     HostPort.parse(server.address()).port());
-            sockets.add(target);
+            sockets.add(client); sockets.add(target);
             client.setTcpNoDelay(true);
             target.setTcpNoDelay(true);
             start(() -> copy(client, target, true));
             start(() -> copy(target, client, false));
-        }
     }
 
     private void copy(Socket from, Socket to, boolean isToServer) throws IOException {

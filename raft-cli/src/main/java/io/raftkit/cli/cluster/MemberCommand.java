@@ -56,7 +56,7 @@ public final class MemberCommand {
                     member.id().equals(members.leader()) ? "leader" : "");
         }
         // Scripts expect an id such as 4 as a number from HTTP, and as a text from client ports.
-        of.print(members.json(of.clientPorts().isEmpty() ? ClusterNode::json : NodeId::value), table);
+        of.print(members.json(of.usesClientPorts() ? NodeId::value : ClusterNode::json), table);
         return 0;
     }
 

@@ -101,7 +101,8 @@ public final class HostCensus<T> {
             end.completeExceptionally(
                     isRefusedByAll ? FailureCode.NOT_ALLOWED.failure(reason) : new UnreachableException(reason));
         } else {
-            end.complete(this);
+            if (!servers.client().balancer().found().isEmpty()) { failures.remove(Balancer.ANY); }
+end.complete(this);
         }
     }
 }
