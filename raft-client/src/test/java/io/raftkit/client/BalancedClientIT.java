@@ -1,113 +1,147 @@
 package io.raftkit.client;
 
-import io.raftkit.error.InvalidRequestException;
-import java.time.Duration;
-import java.util.stream.Stream;
-import io.raftkit.model.NodeId;
-import io.raftkit.model.Published;
-import io.raftkit.model.GroupId;
-import java.nio.file.Path;
-import io.raftkit.model.Bytes;
-import java.util.List;
-import io.raftkit.error.UnreachableException;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import io.raftkit.transport.netty.TlsOptions;
-import java.nio.file.Files;
-import java.util.concurrent.CompletableFuture;
-import io.raftkit.testkit.contract.LoopbackPorts;
-import java.io.IOException;
-import io.raftkit.transport.netty.tls.TestCertificates;
-import io.raftkit.spi.SnapshotStream;
 import static io.raftkit.client.ServedCluster.get;
 import static io.raftkit.client.ServedCluster.text;
 import static io.raftkit.client.ServedHosts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.raftkit.Session;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Published;
+import io.raftkit.spi.SnapshotStream;
+import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.transport.netty.TlsOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import java.lang.ref.WeakReference;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that have one address without an id. */
 class BalancedClientIT {
-private static final ClientOptions OPTIONS = ClientOptions.DEFAULTS.requestTimeout(Duration.ofMinutes(2));
+    private static final ClientOptions OPTIONS = ClientOptions.DEFAULTS.requestTimeout(Duration.ofMinutes(2));
 
-/** No server listens at the announced address. */
-private static final ClientPortOptions HIDDEN = ClientPortOptions.DEFAULTS.advertise(LoopbackPorts.endpoint(NodeId.of("none")).address());
+    /** No server listens at the announced address. */
+    private static final ClientPortOptions HIDDEN = ClientPortOptions.DEFAULTS.advertise(
+            LoopbackPorts.endpoint(NodeId.of("none")).address());
 
-@Test void aSessionAndItsEventsOutliveTheLeaderBehindABalancer() throws IOException {
-try (ServedCluster cluster = new ServedCluster(HIDDEN); Relay balancer = new Relay(cluster.servers());
- RaftClient client = RaftClient.connect(OPTIONS, balancer.address())) {
-assertThat(client.servers()).isEmpty();
-NodeId n3 = NodeId.of("n3");
-assertThat(get(client.administration().report(n3)).status().id()).isEqualTo(n3);
-Session session = get(Session.open(client));
-get(session.propose(Bytes.utf8("a")));
-CompletableFuture<List<Published>> events = client.events(client.lastIndex());
-String leader = cluster.leader();
+    @Test
+    void aSessionAndItsEventsOutliveTheLeaderBehindABalancer() throws IOException {
+        try (ServedCluster cluster = new ServedCluster(HIDDEN);
+                Relay balancer = new Relay(cluster.servers());
+                RaftClient client = RaftClient.connect(OPTIONS, balancer.address())) {
+            assertThat(client.servers()).isEmpty();
+            NodeId n3 = NodeId.of("n3");
+            assertThat(get(client.administration().report(n3)).status().id()).isEqualTo(n3);
+            Session session = get(Session.open(client));
+            get(session.propose(Bytes.utf8("a")));
+            CompletableFuture<List<Published>> events = client.events(client.lastIndex());
+            String leader = cluster.leader();
 
-cluster.stop(leader);
-get(session.propose(Bytes.utf8("b")));
+            cluster.stop(leader);
+            get(session.propose(Bytes.utf8("b")));
 
-assertThat(get(events)).hasSize(1);
-assertThat(text(client)).isEqualTo("ab");
-assertThat(client.servers()).map(each -> each.id().value()).containsExactlyInAnyOrder("n1", "n2", "n3");
-assertThatThrownBy(() -> get(client.administration().report(NodeId.of(leader)))).isInstanceOf(UnreachableException.class);
-try (RaftClient late = RaftClient.connect(OPTIONS, balancer.address()); SnapshotStream backup = get(late.administration().backup())) {
-assertThat(backup.snapshot().index()).isPositive(); }
-} }
+            assertThat(get(events)).hasSize(1);
+            assertThat(text(client)).isEqualTo("ab");
+            assertThat(client.servers()).map(each -> each.id().value()).containsExactlyInAnyOrder("n1", "n2", "n3");
+            assertThatThrownBy(() -> get(client.administration().report(NodeId.of(leader))))
+                    .isInstanceOf(UnreachableException.class);
+            try (RaftClient late = RaftClient.connect(OPTIONS, balancer.address());
+                    SnapshotStream backup = get(late.administration().backup())) {
+                assertThat(backup.snapshot().index()).isPositive();
+            }
+        }
+    }
 
-@Test @Tag("full") void aServerThatHangsBehindTheBalancerHoldsUpNoClient() throws IOException {
-try (ServedCluster cluster = new ServedCluster(HIDDEN); Relay hung = new Relay(cluster.server("n1"));
- Relay balancer = new Relay(List.of(hung.endpoint(), cluster.server("n2"), cluster.server("n3")));
- RaftClient client = RaftClient.connect(OPTIONS, balancer.address())) {
-hung.silence();
+    @Test
+    @Tag("full")
+    void aServerThatHangsBehindTheBalancerHoldsUpNoClient() throws IOException {
+        try (ServedCluster cluster = new ServedCluster(HIDDEN);
+                Relay hung = new Relay(cluster.server("n1"));
+                Relay balancer = new Relay(List.of(hung.endpoint(), cluster.server("n2"), cluster.server("n3")));
+                RaftClient client = RaftClient.connect(OPTIONS, balancer.address())) {
+            hung.silence();
 
-assertThat(text(client)).isEmpty();
-} }
+            assertThat(text(client)).isEmpty();
+        }
+    }
 
-@Test void eachHostIsReachedThroughTheBalancerAlsoIfItKnowsNoOther() throws IOException {
-try (ServedHosts hosts = new ServedHosts(3, HIDDEN); Relay balancer = new Relay(Stream.of("n1", "n2", "n3").map(hosts::clientPort).toList());
- RaftClient client = RaftClient.connect(OPTIONS, balancer.address())) {
-get(client.hosts().create(NodeId.of("n3"), GroupId.of("orders"), hosts.endpoints("n3")));
+    @Test
+    void eachHostIsReachedThroughTheBalancerAlsoIfItKnowsNoOther() throws IOException {
+        try (ServedHosts hosts = new ServedHosts(3, HIDDEN);
+                Relay balancer = new Relay(
+                        Stream.of("n1", "n2", "n3").map(hosts::clientPort).toList());
+                RaftClient client = RaftClient.connect(OPTIONS, balancer.address())) {
+            get(client.hosts().create(NodeId.of("n3"), GroupId.of("orders"), hosts.endpoints("n3")));
 
-assertThat(Counter.countIn(get(get(Session.open(client.group("orders"))).propose(Bytes.utf8("add"))))).isEqualTo(1);
-assertThat(get(client.hosts().reports())).map(HostReport::problem).containsExactly("", "", "");
-assertThatThrownBy(() -> get(client.group("other").query(Bytes.EMPTY))).hasMessageContaining("there is no group other");
-} }
+            assertThat(Counter.countIn(
+                            get(get(Session.open(client.group("orders"))).propose(Bytes.utf8("add")))))
+                    .isEqualTo(1);
+            assertThat(get(client.hosts().reports())).map(HostReport::problem).containsExactly("", "", "");
+            assertThatThrownBy(() -> get(client.group("other").query(Bytes.EMPTY)))
+                    .hasMessageContaining("there is no group other");
+        }
+    }
 
-@Test void serversToWhichTheAddressDoesNotLeadAreDialledAtTheirOwn() {
-try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS); RaftClient client = RaftClient.connect(OPTIONS, hosts.clientPort("n1").address())) {
-hosts.create("both", "n1", "n2");
-hosts.create("far", "n2");
-await("the ports", () -> hosts.host("n1").clientPorts().size() == 2);
+    @Test
+    void serversToWhichTheAddressDoesNotLeadAreDialledAtTheirOwn() {
+        try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS);
+                RaftClient client =
+                        RaftClient.connect(OPTIONS, hosts.clientPort("n1").address())) {
+            hosts.create("both", "n1", "n2");
+            hosts.create("far", "n2");
+            await("the ports", () -> hosts.host("n1").clientPorts().size() == 2);
 
-assertThat(Counter.countIn(get(client.group("far").query(Bytes.EMPTY)))).isZero();
-} }
+            assertThat(Counter.countIn(get(client.group("far").query(Bytes.EMPTY))))
+                    .isZero();
+        }
+    }
 
-@Test void aMissingTokenIsNamedAtOnce() {
-try (ServedHosts hosts = new ServedHosts(1, HIDDEN.tokens("the token to read", "the token to write")); RaftClient client = RaftClient.connect(OPTIONS, hosts.clientPort("n1").address())) {
-assertThatThrownBy(() -> text(client)).isInstanceOf(InvalidRequestException.class).hasMessageContaining("needs a token");
-} }
+    @Test
+    void aMissingTokenIsNamedAtOnce() {
+        try (ServedHosts hosts = new ServedHosts(1, HIDDEN.tokens("the token to read", "the token to write"));
+                RaftClient client =
+                        RaftClient.connect(OPTIONS, hosts.clientPort("n1").address())) {
+            assertThatThrownBy(() -> text(client))
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("needs a token");
+        }
+    }
 
-@Test @Tag("full") void onlyTheCertificateOfAServerIsAcceptedWithoutAnId(@TempDir Path files) throws IOException {
-TestCertificates members = new TestCertificates("members");
-TestCertificates clients = new TestCertificates("clients");
-Path clientTrust = Files.writeString(files.resolve("clients.pem"), clients.pem());
-TlsOptions separate = TestCertificates.write(files.resolve("separate"), clients.of("app"), members.pem());
-TlsOptions shared = members.options(files.resolve("shared"), members.of("app"));
-TlsOptions server = members.options(files.resolve("server"), members.of("n1")).clientTrust(clientTrust);
+    @Test
+    @Tag("full")
+    void onlyTheCertificateOfAServerIsAcceptedWithoutAnId(@TempDir Path files) throws Exception {
+        Authority members = new Authority("members", files);
+        Authority clients = new Authority("clients", files);
+        TlsOptions separate = clients.tls(members, "app");
+        TlsOptions shared = members.tls(members, "app");
+        TlsOptions server = members.tls(members, "n1").clientTrust(clients.file());
 
-assertThat(askThroughBalancer(server, separate)).isTrue();
-assertThat(askThroughBalancer(members.options(files.resolve("named"), members.withHost("n1", "localhost")), shared)).isTrue();
-assertThatThrownBy(() -> askThroughBalancer(server, shared)).hasMessageContaining("could be a client's: add localhost");
-TlsOptions ofClient = clients.options(files.resolve("client"), clients.withHost("n1", "localhost"));
-assertThatThrownBy(() -> askThroughBalancer(ofClient, separate)).hasMessageContaining("TLS: ");
-}
+        assertThat(askThroughBalancer(server, separate)).isTrue();
+        assertThat(askThroughBalancer(members.tls(members, "n1", "localhost"), shared))
+                .isTrue();
+        assertThatThrownBy(() -> askThroughBalancer(server, shared))
+                .hasMessageContaining("could be a client's: add localhost");
+        TlsOptions ofClient = clients.tls(clients, "n1", "localhost");
+        assertThatThrownBy(() -> askThroughBalancer(ofClient, separate)).hasMessageContaining("TLS: ");
+    }
 
-private static boolean askThroughBalancer(TlsOptions ofServer, TlsOptions ofClient) throws IOException {
-try (ServedHosts hosts = new ServedHosts(1, HIDDEN.tls(ofServer)); Relay balancer = new Relay(hosts.clientPort("n1"));
- RaftClient client = RaftClient.connect(OPTIONS.tls("app", ofClient), "localhost" + balancer.address())) {
-return get(client.groups()).isEmpty(); } }
+    private static boolean askThroughBalancer(TlsOptions ofServer, TlsOptions ofClient) throws IOException {
+        try (ServedHosts hosts = new ServedHosts(1, HIDDEN.tls(ofServer));
+                Relay balancer = new Relay(hosts.clientPort("n1"));
+                RaftClient client =
+                        RaftClient.connect(OPTIONS.tls("app", ofClient), "localhost" + balancer.address())) {
+            return get(client.groups()).isEmpty();
+        }
+    }
 }

@@ -1,16 +1,16 @@
 package io.raftkit.client;
 
-import org.jspecify.annotations.Nullable;
-import io.raftkit.RaftNode;
 import static io.raftkit.client.ServedCluster.get;
 import static io.raftkit.client.ServedHosts.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftkit.Consistency;
 import io.raftkit.RaftAccess;
+import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.client.call.Connections;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OverloadedException;
@@ -24,12 +24,12 @@ import io.raftkit.model.Published;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
-import io.raftkit.client.call.Connections;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -175,51 +175,83 @@ class GroupClientIT {
         }
     }
 
-    @Test @Tag("full") void anOldReplicaKeepsNoClientFromTheGroupThatHasReplacedIt() {
-try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS);
- RaftClient earlier = hosts.connect(OPTIONS.requestTimeout(Duration.ofSeconds(2)), "n1", "n2")) {
-hosts.create("orders", "n1", "n2");
-GroupClient old = earlier.group("orders");
-await("an answer", () -> failureOf(old) == null);
-hosts.remove("orders", "n2");
-hosts.create("orders", "n2");
-RaftNode leftOver = hosts.host("n1").node(old.id()).orElseThrow();
+    @Test
+    @Tag("full")
+    void anOldReplicaKeepsNoClientFromTheGroupThatHasReplacedIt() {
+        try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS);
+                RaftClient earlier = hosts.connect(OPTIONS.requestTimeout(Duration.ofSeconds(2)), "n1", "n2")) {
+            hosts.create("orders", "n1", "n2");
+            GroupClient old = earlier.group("orders");
+            await("an answer", () -> failureOf(old) == null);
+            hosts.remove("orders", "n2");
+            hosts.create("orders", "n2");
+            RaftNode leftOver = hosts.host("n1").node(old.id()).orElseThrow();
 
-await("the end of the old cluster", () -> failureOf(old) instanceof NodeStoppedException);
+            await("the end of the old cluster", () -> failureOf(old) instanceof NodeStoppedException);
 
-await("the loss of the leader", () -> leftOver.status().leader() == null);
-try (RaftClient ofOne = hosts.connect(OPTIONS, "n1"); RaftClient ofBoth = hosts.connect(OPTIONS, "n1", "n2")) {
-assertThat(add(get(Session.open(ofOne.group("orders"))))).isEqualTo(1);
-assertThat(count(ofBoth.group("orders"))).isEqualTo(1); }
-} }
+            await("the loss of the leader", () -> leftOver.status().leader() == null);
+            try (RaftClient ofOne = hosts.connect(OPTIONS, "n1");
+                    RaftClient ofBoth = hosts.connect(OPTIONS, "n1", "n2")) {
+                assertThat(add(get(Session.open(ofOne.group("orders"))))).isEqualTo(1);
+                assertThat(count(ofBoth.group("orders"))).isEqualTo(1);
+            }
+        }
+    }
 
-private static @Nullable Throwable failureOf(GroupClient group) { return catchThrowable(() -> count(group)); }
+    @Test
+    @Tag("full")
+    void aRestoredGroupOverrulesItsFormerClusterThatStillHasALeader() throws IOException {
+        try (ServedHosts hosts = new ServedHosts(3, ClientPortOptions.DEFAULTS);
+                RaftClient earlier = hosts.connect(OPTIONS, "n1", "n2", "n3");
+                RaftClient later = hosts.connect(OPTIONS, "n3", "n2", "n1")) {
+            hosts.create("orders", "n1", "n2");
+            GroupClient old = earlier.group("orders");
+            Session session = get(Session.open(old));
+            try (SnapshotStream backup = get(old.administration().backup())) {
+                add(session);
+                hosts.host("n3").group("orders").restore(backup, bytes -> {});
+            }
 
-@Test void onlyTheLastIndexRemainsOfAGroupThatIsNoLongerUsed() {
-try (ServedHosts hosts = new ServedHosts(1, ClientPortOptions.DEFAULTS); RaftClient client = hosts.connect(OPTIONS, "n1")) {
-Stream.of("used", "held", "watched").forEach(group -> hosts.create(group, "n1"));
-GroupClient held = client.group("held");
-count(held);
-CompletableFuture<List<Published>> watch = client.group("watched").events(0);
-count(client.group("used"));
-long index = client.group("used").lastIndex();
-assertThat(failureOf(client.group("unknown"))).isInstanceOf(InvalidRequestException.class);
-var links = Stream.of("used", "unknown").map(name -> new WeakReference<>(client.group(name).sessions())).toList();
+            assertThat(count(later.group("orders"))).isZero();
+        }
+    }
 
-Connections connections = client.connections();
-await("the release of the groups", () -> {
-connections.schedule(Duration.ZERO, connections.groups()::sweep);
-System.gc();
-return links.stream().allMatch(link -> link.refersTo(null)); });
+    private static @Nullable Throwable failureOf(GroupClient group) {
+        return catchThrowable(() -> count(group));
+    }
 
-assertThat(client.group("used").lastIndex()).isEqualTo(index).isPositive();
-assertThat(count(client.group("used"))).isZero();
-assertThat(count(held)).isZero();
-add(get(Session.open(client.group("watched"))));
-assertThat(get(watch)).hasSize(1);
-} }
+    @Test
+    void onlyTheLastIndexRemainsOfAGroupThatIsNoLongerUsed() {
+        try (ServedHosts hosts = new ServedHosts(1, ClientPortOptions.DEFAULTS);
+                RaftClient client = hosts.connect(OPTIONS, "n1")) {
+            Stream.of("used", "held", "watched").forEach(group -> hosts.create(group, "n1"));
+            GroupClient held = client.group("held");
+            count(held);
+            CompletableFuture<List<Published>> watch = client.group("watched").events(0);
+            count(client.group("used"));
+            long index = client.group("used").lastIndex();
+            assertThat(failureOf(client.group("unknown"))).isInstanceOf(InvalidRequestException.class);
+            var links = Stream.of("used", "unknown")
+                    .map(name -> new WeakReference<>(client.group(name).sessions()))
+                    .toList();
 
-@Test void tokensHaveTheirRightsInEachGroup() {
+            Connections connections = client.connections();
+            await("the release of the groups", () -> {
+                connections.schedule(Duration.ZERO, connections.groups()::sweep);
+                System.gc();
+                return links.stream().allMatch(link -> link.refersTo(null));
+            });
+
+            assertThat(client.group("used").lastIndex()).isEqualTo(index).isPositive();
+            assertThat(count(client.group("used"))).isZero();
+            assertThat(count(held)).isZero();
+            add(get(Session.open(client.group("watched"))));
+            assertThat(get(watch)).hasSize(1);
+        }
+    }
+
+    @Test
+    void tokensHaveTheirRightsInEachGroup() {
         String read = "the token to read";
         String write = "the token to write";
         String administer = "the token to administer";

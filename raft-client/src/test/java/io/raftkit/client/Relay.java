@@ -1,6 +1,5 @@
 package io.raftkit.client;
 
-import java.util.List;
 import io.raftkit.model.Endpoint;
 import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -28,19 +28,25 @@ final class Relay implements AutoCloseable {
         void run() throws IOException;
     }
 
-    Relay(Endpoint server) throws IOException { this(List.of(server)); }
+    Relay(Endpoint server) throws IOException {
+        this(List.of(server));
+    }
 
-/** A load balancer that takes the servers in turn, also those that are down. */
-Relay(List<Endpoint> servers) throws IOException { this.servers = servers;
+    /** A load balancer that takes the servers in turn, also those that are down. */
+    Relay(List<Endpoint> servers) throws IOException {
+        this.servers = servers;
         this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         start(this::accept);
     }
 
     /** The server's id with the address of this relay. */
     Endpoint endpoint() {
-        return new Endpoint(servers.get(0).id(), address()); }
+        return new Endpoint(servers.get(0).id(), address());
+    }
 
-String address() { return ":" + listening.getLocalPort(); }
+    String address() {
+        return ":" + listening.getLocalPort();
+    }
 
     void silence() {
         isSilent = true;
@@ -66,18 +72,25 @@ String address() { return ":" + listening.getLocalPort(); }
 
     private void accept() throws IOException {
         for (int turn = 0; ; turn++) {
-Socket client = listening.accept();
-try { forward(client, servers.get(turn % servers.size())); } catch (IOException e) { client.close(); } } }
+            Socket client = listening.accept();
+            try {
+                forward(client, servers.get(turn % servers.size()));
+            } catch (IOException e) {
+                client.close();
+            }
+        }
+    }
 
-private void forward(Socket client, Endpoint server) throws IOException {
-            Socket target = new Socket(
-                    InetAddress.getLoopbackAddress(),
-                    HostPort.parse(server.address()).port());
-            sockets.add(client); sockets.add(target);
-            client.setTcpNoDelay(true);
-            target.setTcpNoDelay(true);
-            start(() -> copy(client, target, true));
-            start(() -> copy(target, client, false));
+    private void forward(Socket client, Endpoint server) throws IOException {
+        Socket target = new Socket(
+                InetAddress.getLoopbackAddress(),
+                HostPort.parse(server.address()).port());
+        sockets.add(client);
+        sockets.add(target);
+        client.setTcpNoDelay(true);
+        target.setTcpNoDelay(true);
+        start(() -> copy(client, target, true));
+        start(() -> copy(target, client, false));
     }
 
     private void copy(Socket from, Socket to, boolean isToServer) throws IOException {

@@ -4,8 +4,6 @@ import static io.raftkit.client.ServedCluster.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.pkitesting.CertificateBuilder;
-import io.netty.pkitesting.X509Bundle;
 import io.raftkit.Consistency;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Counter;
@@ -14,9 +12,7 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.SnapshotStream;
-import io.raftkit.transport.netty.TlsOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,19 +36,16 @@ class RemoteHostsIT {
     @Test
     @Tag("full")
     void hostAsksTheOthersOverTlsBeforeItCreatesOrJoinsAGroup(@TempDir Path directory) throws Exception {
-        X509Bundle authority = new CertificateBuilder()
-                .subject("CN=ca")
-                .setIsCertificateAuthority(true)
-                .buildSelfSigned();
+        Authority authority = new Authority("ca", directory);
         String token = "the token to administer";
         ClientPortOptions options = ClientPortOptions.DEFAULTS.tokens("the token to read", "the token to write", token);
-        ClientOptions tool = ClientOptions.DEFAULTS.token(token).tls("tool", tls(authority, "tool", directory));
+        ClientOptions tool = ClientOptions.DEFAULTS.token(token).tls("tool", authority.tls(authority, "tool"));
         hosts.create("taken", "n2");
-        try (ClientPort two = ClientPort.open(hosts.host("n2"), ":0", options.tls(tls(authority, "n2", directory)));
+        try (ClientPort two = ClientPort.open(hosts.host("n2"), ":0", options.tls(authority.tls(authority, "n2")));
                 ClientPort one = ClientPort.open(
                         hosts.host("n1"),
                         ":0",
-                        options.tls(tls(authority, "n1", directory))
+                        options.tls(authority.tls(authority, "n1"))
                                 .hosts(List.of(Endpoint.parse("n2=:" + two.port()))));
                 RaftClient client = RaftClient.connect(tool, List.of(Endpoint.parse("n1=:" + one.port())))) {
             assertThatThrownBy(() -> get(client.hosts().create(N1, GroupId.of("taken"), hosts.endpoints("n1"))))
@@ -61,17 +54,6 @@ class RemoteHostsIT {
                     .hasMessageContaining("n2 has no group");
             assertThat(hosts.host("n1").stored()).isEmpty();
         }
-    }
-
-    private static TlsOptions tls(X509Bundle authority, String name, Path directory) throws Exception {
-        X509Bundle own = new CertificateBuilder()
-                .subject("CN=" + name)
-                .addSanDnsName(name)
-                .buildIssuedBy(authority);
-        return TlsOptions.pem(
-                Files.writeString(directory.resolve(name + ".crt"), own.getCertificatePEM()),
-                Files.writeString(directory.resolve(name + ".key"), own.getPrivateKeyPEM()),
-                Files.writeString(directory.resolve(name + ".ca"), authority.getCertificatePEM()));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.raftkit.client.call;
 
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import java.util.Collections;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Decides which cluster a new client belongs to. After the first server has named one, the client asks the others. It
@@ -18,7 +20,8 @@ import java.util.stream.Collectors;
  * with the names of all. Used on the event loop.
  *
  * <p>A host may return with a replica of a group that was restored or recovered without it. So a cluster on hosts must
- * show that it can serve, by a leader or by a majority of its members. Until one does, all known hosts are asked.
+ * show that it can serve, by a leader or by a majority of its members. Until one does, all known hosts are asked. A
+ * cluster from which another one was restored or recovered is not taken, even if it has a leader.
  */
 final class ClusterChoice {
     /** How many checks of the router the choice waits for silent servers. */
@@ -35,6 +38,7 @@ final class ClusterChoice {
     private final Map<ClusterId, List<NodeId>> members = new HashMap<>();
 
     private volatile ClusterId chosen = ClusterId.NONE;
+    private boolean isSuperseded;
     private boolean hasAsked;
     private boolean isWaiting;
 
@@ -57,9 +61,23 @@ final class ClusterChoice {
         return isWaiting;
     }
 
+    /** Whether a host has named a cluster that has taken the place of the chosen one. */
+    boolean isSuperseded() {
+        return isSuperseded;
+    }
+
+    private boolean isOfHosts() {
+        return servers.client().addresses().hasHosts();
+    }
+
+    private boolean supersedes(ClusterId later, ClusterId earlier) {
+        return isOfHosts() && Lineage.supersedes(later, earlier);
+    }
+
     /** Takes the answer of a server, and returns false if another cluster is chosen. Call {@link #review} next. */
     boolean accepts(NodeId server, ClusterId named) {
         if (!chosen.equals(ClusterId.NONE)) {
+            isSuperseded |= supersedes(named, chosen);
             return named.equals(ClusterId.NONE) || named.equals(chosen);
         }
         if (named.equals(ClusterId.NONE)) {
@@ -96,10 +114,7 @@ final class ClusterChoice {
                 .collect(Collectors.toSet());
         answers.keySet().retainAll(asked);
         isWaiting &= all.stream().anyMatch(GroupAttachment::isConnecting);
-        Set<ClusterId> named = new HashSet<>(answers.values());
-        if (isWaiting || !Collections.disjoint(named, able)) {
-            named.retainAll(able);
-        }
+        Set<ClusterId> named = candidates();
         for (ClusterId each : named) {
             if (2 * Collections.frequency(answers.values(), each) > asked.size() || (named.size() == 1 && !isWaiting)) {
                 chosen = each;
@@ -113,6 +128,24 @@ final class ClusterChoice {
             }
             all.forEach(GroupAttachment::choiceEnded);
         }
+    }
+
+    private Set<ClusterId> candidates() {
+        if (isWaiting && isOfHosts() && awaited().anyMatch(host -> !host.isLate())) {
+            return Set.of(); // a single host can overrule a majority
+        }
+        Set<ClusterId> named = new HashSet<>(answers.values());
+        named.removeIf(each -> answers.values().stream().anyMatch(other -> supersedes(other, each)));
+        if (isWaiting || !Collections.disjoint(named, able)) {
+            named.retainAll(able);
+        }
+        return named;
+    }
+
+    private Stream<HostConnection> awaited() {
+        return servers.list().all().stream()
+                .filter(GroupAttachment::isConnecting)
+                .map(each -> servers.client().to(each.server()));
     }
 
     private void noteAble() {
@@ -136,6 +169,7 @@ final class ClusterChoice {
             if (isWaiting && checks > 1) {
                 waitFor(checks - 1);
             } else if (isWaiting) {
+                awaited().forEach(HostConnection::markLate);
                 isWaiting = false;
                 review();
                 servers.router().opened();

@@ -101,8 +101,10 @@ public final class HostCensus<T> {
             end.completeExceptionally(
                     isRefusedByAll ? FailureCode.NOT_ALLOWED.failure(reason) : new UnreachableException(reason));
         } else {
-            if (!servers.client().balancer().found().isEmpty()) { failures.remove(Balancer.ANY); }
-end.complete(this);
+            if (!servers.client().balancer().found().isEmpty()) {
+                failures.remove(Balancer.ANY);
+            }
+            end.complete(this);
         }
     }
 }

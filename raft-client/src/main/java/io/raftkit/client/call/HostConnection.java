@@ -46,6 +46,7 @@ final class HostConnection {
     private long lastNumber;
 
     private long arrivals;
+    private boolean isLate;
 
     HostConnection(Endpoint server, Connections client) {
         this.server = server;
@@ -87,6 +88,16 @@ final class HostConnection {
 
     void heard() {
         arrivals++;
+        isLate = false;
+    }
+
+    /** Whether it has failed, or a group has waited for it in vain, and no byte has arrived since. */
+    boolean isLate() {
+        return isLate;
+    }
+
+    void markLate() {
+        isLate = true;
     }
 
     /** Begins to connect, unless there is a connection. However many groups ask, attempts keep their distance. */
@@ -258,6 +269,7 @@ final class HostConnection {
         boolean wasServing = hasGroups() || attached.values().stream().anyMatch(GroupAttachment::isOpen);
         boolean wasHost = hasGroups();
         channel = null;
+        isLate = true;
         mayDialAt = System.nanoTime() + PAUSE.toNanos();
         client.addresses().lost(server);
         if (!client.isClosed() && wasServing) {

@@ -44,15 +44,17 @@ final class RecoveryWatch {
     /** Whether the signs have lasted so long that the other members are not merely restarting. Once per check. */
     boolean check() {
         strangers.removeIf(each -> each.isUsable() || !list.all().contains(each));
-        boolean isSuspected = (list.all().stream().noneMatch(GroupAttachment::isUsable) || hasOnlyOldReplicas())
-                && candidates().stream().anyMatch(each -> isForeign(each) && !strangers.contains(each));
+        boolean isSuspected = list.all().stream().anyMatch(GroupAttachment::isUsable)
+                ? hasOnlyOldReplicas()
+                : candidates().stream().anyMatch(each -> isForeign(each) && !strangers.contains(each));
         checks = isSuspected ? checks + 1 : 0;
         return checks >= limit;
     }
 
-    /** Whether the replicas that answer have no leader, and most of their members have left the cluster. */
+    /** Whether the replicas that answer have no leader, and too few members are left in their cluster. */
     private boolean hasOnlyOldReplicas() {
-        return list.all().stream()
+        return list.all().stream().anyMatch(RecoveryWatch::isForeign)
+                && list.all().stream()
                         .filter(GroupAttachment::isUsable)
                         .allMatch(each -> each.isAtHost() && each.leader().isEmpty())
                 && 2

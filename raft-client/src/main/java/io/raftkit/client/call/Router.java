@@ -182,7 +182,7 @@ public final class Router {
                 list.all().forEach(GroupAttachment::connect);
             }
         }
-        if (recovery.isCertain()) {
+        if (recovery.isCertain() || servers.choice().isSuperseded()) {
             servers.closeAfterRecovery();
         } else {
             dispatch();

@@ -7,6 +7,7 @@ import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
@@ -235,7 +236,11 @@ public final class ClientHandshake {
     }
 
     private static @Nullable NodeId server(DataInputStream source) throws IOException {
-        return source.available() == 0 ? null : NodeId.of(source.readUTF());
+        try {
+            return NodeId.of(source.readUTF());
+        } catch (EOFException e) {
+            return null;
+        }
     }
 
     private static int revision(DataInputStream source) throws IOException {

@@ -75,7 +75,8 @@ public final class Boundaries {
                             "session.Openings",
                             "session.SessionRequest",
                             "transport.netty.wire.*",
-                            "transport.netty.tls.PlainText")),
+                            "transport.netty.tls.PlainText",
+                            "transport.netty.tls.TlsSecurity")),
             Map.entry(
                     "raft-server",
                     Set.of(
