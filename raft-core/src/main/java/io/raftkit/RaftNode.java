@@ -26,6 +26,7 @@ import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.SnapshotStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
@@ -367,6 +368,17 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      */
     public NodeGauges gauges() {
         return monitor.gauges();
+    }
+
+    /**
+     * How many more voters can fail so that a majority remains; -1 if this node knows no leader or no working majority.
+     * The leader leaves out voters that are silent or behind for two election timeouts. Other members see only their
+     * connections, so their number may be too high. Empty if the node has stopped, or takes no part in a cluster.
+     *
+     * @throws IllegalStateException if it was never started
+     */
+    public OptionalInt toleratedFailures() {
+        return monitor.toleratedFailures();
     }
 
     /**

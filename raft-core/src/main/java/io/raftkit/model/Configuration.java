@@ -101,6 +101,19 @@ public record Configuration(
         return votersOf(outgoing);
     }
 
+    /**
+     * How many more of the working voters can fail, whichever they are, so that a majority remains; -1 if they are no
+     * majority. A joint configuration needs both of its majorities.
+     */
+    public int toleratedFailures(Set<NodeId> working) {
+        int ofNew = beyondMajority(voters(), working);
+        return Math.max(-1, isJoint() ? Math.min(ofNew, beyondMajority(outgoingVoters(), working)) : ofNew);
+    }
+
+    private static int beyondMajority(Set<NodeId> voters, Set<NodeId> working) {
+        return (int) voters.stream().filter(working::contains).count() - (voters.size() / 2 + 1);
+    }
+
     private static Set<NodeId> votersOf(List<Member> members) {
         Set<NodeId> ids = new TreeSet<>();
         members.stream().filter(Member::isVoter).map(Member::id).forEach(ids::add);

@@ -7,6 +7,7 @@ import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeGauges.Follower;
 import io.raftkit.model.NodeGauges.Peer;
 import io.raftkit.model.NodeGauges.Queue;
+import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
@@ -27,12 +28,18 @@ import io.raftkit.spi.Transport;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 
 /** Reads {@link NodeGauges}. Values that belong to the raft loop are as of the last heartbeat. */
 @NodeScope
 final class Gauges {
+    /** A voter that is silent or behind for this many election timeouts cannot stand in for another one. */
+    private static final int TIMEOUTS_UNTIL_UNFIT = 2;
+
     private final RaftConfig config;
     private final Inbox inbox;
     private final PendingProposals proposals;
@@ -170,6 +177,38 @@ final class Gauges {
                 comparison.differences(),
                 peers.certificateExpiry(),
                 quiet.isQuiet());
+    }
+
+    /** See {@code RaftNode.toleratedFailures}. From any thread. */
+    OptionalInt toleratedFailures(NodeStatus status, NodeHealth health) {
+        if (!health.isLive()
+                || availability.exclusion() != null
+                || !status.configuration().concerns(status.id())) {
+            return OptionalInt.empty();
+        }
+        if (status.leader() == null) {
+            return OptionalInt.of(-1);
+        }
+        Set<NodeId> working = new HashSet<>(
+                status.isLeader()
+                        ? followers().stream()
+                                .filter(this::isFit)
+                                .map(Follower::id)
+                                .toList()
+                        : peers.members());
+        working.removeIf(
+                id -> peers.link(id).filter(link -> !link.isConnected()).isPresent());
+        if (health.cause() == NodeHealth.Cause.NONE || health.cause() == NodeHealth.Cause.REPLICAS_DIFFER) {
+            working.add(status.id());
+        }
+        return OptionalInt.of(status.configuration().toleratedFailures(working));
+    }
+
+    private boolean isFit(Follower follower) {
+        Duration limit = config.electionTimeout().multipliedBy(TIMEOUTS_UNTIL_UNFIT);
+        return follower.matchIndex() > 0
+                && follower.silence().compareTo(limit) < 0
+                && follower.behind().compareTo(limit) < 0;
     }
 
     private static Queue queue(String name, long bytes, long maxBytes) {

@@ -17,6 +17,7 @@ import io.raftkit.spi.NodeObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -77,6 +78,11 @@ public final class NodeMonitor {
         return started == null
                 ? new NodeHealth(false, false, Duration.ZERO, settings + " is not started", NodeHealth.Cause.STOPPED)
                 : started.healthCheck().of(started.status());
+    }
+
+    /** See {@code RaftNode.toleratedFailures}. */
+    public OptionalInt toleratedFailures() {
+        return started().gauges().toleratedFailures(status(), health());
     }
 
     /** See {@code RaftNode.risks}. */

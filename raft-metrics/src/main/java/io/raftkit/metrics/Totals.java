@@ -39,6 +39,7 @@ final class Totals {
     long sessions;
     boolean isDiskFull;
     double certificateExpiry = Double.NaN;
+    double toleratedFailures = Double.NaN;
     List<Risk> risks = List.of();
 
     private final Map<ServerRole, Integer> roles = new EnumMap<>(ServerRole.class);
@@ -84,6 +85,9 @@ final class Totals {
         applied += status.lastApplied();
         snapshot += status.snapshotIndex();
         add(node.gauges());
+        node.toleratedFailures()
+                .ifPresent(count -> toleratedFailures =
+                        Double.isNaN(toleratedFailures) ? count : Math.min(toleratedFailures, count));
     }
 
     private void add(NodeGauges gauges) {

@@ -31,7 +31,7 @@ public final class Cluster extends ServerOptions {
 
     /** Connects to the cluster that the options select. */
     public ClusterAccess connect() throws IOException {
-        return !usesClientPorts() ? http() : new ClientAccess(clientOfGroup(), clientPorts(), group);
+        return usesClientPorts() ? new ClientAccess(clientOfGroup(), clientPorts(), group) : http();
     }
 
     /** A {@link #client}, unless several clusters have the name of the group. */

@@ -51,6 +51,13 @@ final class HostsSummary {
         List<Risk> allRisks = survey.hosts().values().stream()
                 .flatMap(host -> host.context().risks().stream())
                 .toList();
+        WorkingVoters.of(survey).values().stream()
+                .mapToInt(WorkingVoters::toleratedFailures)
+                .min()
+                .ifPresent(least -> {
+                    document.put("toleratedFailures", least);
+                    hosts.annotate("  (the weakest group " + WorkingVoters.text(least) + ")");
+                });
         hosts.annotate(VersionSummary.ofHosts(document.path("hosts")) + RiskSummary.note(allRisks));
         document.set("troubled", json(deployment, troubled));
         options.print(document, hosts);

@@ -2,6 +2,7 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Shows all members of a cluster. */
@@ -32,6 +34,7 @@ import picocli.CommandLine.Spec;
             "  raftkit status",
             "  raftkit status --server localhost:8002 --watch",
             "  raftkit status --group orders-7",
+            "  raftkit status --can-stop n2",
             "  raftkit status --client n1=host1:7100,n2=host2:7100,n3=host3:7100 --plain-text",
             "",
             "Exit codes: 0 if there is a leader and no problem or risk is shown, 1 if not, 2 on wrong usage."
@@ -54,14 +57,25 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--ignore-risks", description = "Show risks, but exit with 0 if nothing else is wrong.")
     private boolean ignoresRisks;
 
+    @Option(
+            names = "--can-stop",
+            paramLabel = "ID",
+            description = "Only check that each group keeps a majority of healthy voters without this server.")
+    private @Nullable NodeId stopped;
+
     @Spec
     private @Nullable CommandSpec command;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (stopped != null) {
+            checkStop(stopped);
+            cluster.done(stopped + " can stop: a majority remains");
+            return 0;
+        }
         if (cluster.hasGroup()) {
             try (ClusterAccess group = cluster.connect()) {
-                return watch(() -> show(group.servers()));
+                return watch(() -> show(group));
             }
         }
         try (HostsAccess servers = cluster.hosts()) {
@@ -69,8 +83,28 @@ public final class StatusCommand implements Callable<Integer> {
             if (lone == null && ignoresProblems) {
                 throw new IOException("these servers are hosts of groups: --ignore-problems needs --group");
             }
-            return watch(() ->
-                    lone == null ? HostsSummary.show(servers, cluster, lost, ignoresRisks) : show(lone.servers()));
+            return watch(() -> lone == null ? HostsSummary.show(servers, cluster, lost, ignoresRisks) : show(lone));
+        }
+    }
+
+    private void checkStop(NodeId id) throws IOException, InterruptedException {
+        if (isWatching || ignoresProblems) {
+            throw new ParameterException(
+                    Objects.requireNonNull(command).commandLine(), "--can-stop excludes --watch and --ignore-problems");
+        }
+        if (cluster.hasGroup()) {
+            try (ClusterAccess group = cluster.connect()) {
+                StopCheck.ofCluster(group, id);
+            }
+            return;
+        }
+        try (HostsAccess servers = cluster.hosts()) {
+            ClusterAccess lone = servers.loneNodes().orElse(null);
+            if (lone == null) {
+                StopCheck.ofHosts(servers, lost, id);
+            } else {
+                StopCheck.ofCluster(lone, id);
+            }
         }
     }
 
@@ -89,13 +123,24 @@ public final class StatusCommand implements Callable<Integer> {
         return isHealthy ? 0 : 1;
     }
 
-    private boolean show(Map<String, ServerView> nodes) {
+    private static Optional<Integer> toleratedFailures(ClusterAccess servers, Map<String, ServerView> nodes) {
+        try {
+            return Optional.of(WorkingVoters.of(servers, nodes).toleratedFailures());
+        } catch (IOException e) {
+            return Optional.empty(); // the table shows why, and must appear all the same
+        }
+    }
+
+    private boolean show(ClusterAccess servers) throws IOException {
+        Map<String, ServerView> nodes = servers.servers();
+        Optional<Integer> tolerated = toleratedFailures(servers, nodes);
         Table table = new Table("NODE", "ROLE", "TERM", "COMMITTED", "APPLIED", "CONNECTED TO", "PROBLEM");
         ObjectNode document = Cluster.JSON.createObjectNode();
         VersionHolds holds = new VersionHolds(nodes);
         nodes.forEach((id, view) -> {
             ObjectNode member = view.json();
             holds.label(view).ifPresent(reason -> member.put("holdsBackVersion", reason));
+            tolerated.filter(count -> view.isRunning()).ifPresent(count -> member.put("toleratedFailures", count));
             document.set(id, member);
             table.add(
                     id,
@@ -106,6 +151,7 @@ public final class StatusCommand implements Callable<Integer> {
                     String.join(", ", view.connected()),
                     RiskSummary.problem(view.reason(), view.risks()));
         });
+        tolerated.ifPresent(count -> table.annotate("  (" + WorkingVoters.text(count) + ")"));
         table.annotate(VersionSummary.ofNodes(document) + RiskSummary.note(risks(nodes)));
         cluster.print(document, table);
         if (!cluster.isJson()) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /** All replicas of a host, counted in one pass. Not changed after it is taken. */
@@ -29,6 +30,9 @@ final class Census {
 
     /** The number of troubled replicas, by the name of their cause. */
     final Map<String, Integer> causes = new TreeMap<>();
+
+    /** The least of all groups; empty if no replica can tell. */
+    final OptionalInt toleratedFailures;
 
     final long takenAt;
     final List<Risk> risks;
@@ -53,6 +57,10 @@ final class Census {
 
     Census(RaftHost host, long now) {
         takenAt = now;
+        toleratedFailures = host.stored().stream()
+                .flatMap(group -> host.node(group).stream())
+                .flatMapToInt(node -> node.toleratedFailures().stream())
+                .min();
         risks = host.risks();
         missing = host.missing().size();
         List<List<GroupRow>> byRank =

@@ -53,6 +53,7 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
                         .toList());
         operations.lastDrain().ifPresent(drain -> document.put("drain", drain(drain, census)));
         view.host().failure().ifPresent(cause -> document.put("failure", ErrorText.of(cause)));
+        census.toleratedFailures.ifPresent(count -> document.put("toleratedFailures", count));
         document.put("version", RaftKitVersion.current());
         document.put("risks", StatusDocument.risks(census.risks));
         return document;

@@ -111,6 +111,7 @@ public final class NodeEvents implements NodeListener {
         Map<String, @Nullable Object> document =
                 StatusDocument.fields(status, health, node.failure(), snapshots.list(), Optional.ofNullable(note));
         document.putAll(StatusDocument.versions(status.configuration(), node));
+        node.toleratedFailures().ifPresent(count -> document.put("toleratedFailures", count));
         document.put("risks", StatusDocument.risks(node.risks()));
         return HttpResponse.json(Json.write(document));
     }
