@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +16,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Forwards TCP connections to a server on loopback. It can fall silent, or limit the rate towards the server. */
 final class Relay implements AutoCloseable {
-    private final Endpoint server;
+    private final List<Endpoint> servers;
     private final ServerSocket listening;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesToServer = new AtomicLong();
@@ -28,14 +29,23 @@ final class Relay implements AutoCloseable {
     }
 
     Relay(Endpoint server) throws IOException {
-        this.server = server;
+        this(List.of(server));
+    }
+
+    /** A load balancer that takes the servers in turn, also those that are down. */
+    Relay(List<Endpoint> servers) throws IOException {
+        this.servers = servers;
         this.listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         start(this::accept);
     }
 
     /** The server's id with the address of this relay. */
     Endpoint endpoint() {
-        return new Endpoint(server.id(), ":" + listening.getLocalPort());
+        return new Endpoint(servers.get(0).id(), address());
+    }
+
+    String address() {
+        return ":" + listening.getLocalPort();
     }
 
     void silence() {
@@ -61,18 +71,26 @@ final class Relay implements AutoCloseable {
     }
 
     private void accept() throws IOException {
-        while (true) {
+        for (int turn = 0; ; turn++) {
             Socket client = listening.accept();
-            sockets.add(client);
-            Socket target = new Socket(
-                    InetAddress.getLoopbackAddress(),
-                    HostPort.parse(server.address()).port());
-            sockets.add(target);
-            client.setTcpNoDelay(true);
-            target.setTcpNoDelay(true);
-            start(() -> copy(client, target, true));
-            start(() -> copy(target, client, false));
+            try {
+                forward(client, servers.get(turn % servers.size()));
+            } catch (IOException e) {
+                client.close();
+            }
         }
+    }
+
+    private void forward(Socket client, Endpoint server) throws IOException {
+        Socket target = new Socket(
+                InetAddress.getLoopbackAddress(),
+                HostPort.parse(server.address()).port());
+        sockets.add(client);
+        sockets.add(target);
+        client.setTcpNoDelay(true);
+        target.setTcpNoDelay(true);
+        start(() -> copy(client, target, true));
+        start(() -> copy(target, client, false));
     }
 
     private void copy(Socket from, Socket to, boolean isToServer) throws IOException {
