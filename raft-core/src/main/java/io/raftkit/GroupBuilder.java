@@ -186,6 +186,24 @@ public final class GroupBuilder {
         return this;
     }
 
+    /** See {@link RaftNodeBuilder#keepVoters}. */
+    public GroupBuilder keepVoters(int value) {
+        node.keepVoters(value);
+        return this;
+    }
+
+    /** See {@link RaftNodeBuilder#replaceAfter}. */
+    public GroupBuilder replaceAfter(Duration value) {
+        node.replaceAfter(value);
+        return this;
+    }
+
+    /** See {@link RaftNodeBuilder#removeAfter}. */
+    public GroupBuilder removeAfter(Duration value) {
+        node.removeAfter(value);
+        return this;
+    }
+
     /** See {@link RaftNodeBuilder#linger}. */
     public GroupBuilder linger(Duration value) {
         node.linger(value);

@@ -1,6 +1,7 @@
 package io.raftkit;
 
 import io.raftkit.codec.packing.CompatibleTransport;
+import io.raftkit.consensus.MemberPolicy;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Endpoint;
@@ -66,6 +67,7 @@ public final class RaftNodeBuilder {
     private boolean outvotesReplicas = true;
     private Duration linger = DEFAULT_LINGER;
     private boolean holdsVersion;
+    private MemberPolicy memberPolicy = MemberPolicy.NONE;
     private Levels levels = new Levels(Levels.NEWEST, 0);
 
     RaftNodeBuilder() {}
@@ -112,6 +114,35 @@ public final class RaftNodeBuilder {
      */
     public RaftNodeBuilder neverBootstrap() {
         neverBootstraps = true;
+        return this;
+    }
+
+    /**
+     * The number of voters to keep; default 0, with which every learner becomes a voter. Further learners stay spares,
+     * and the leader swaps a {@linkplain #replaceAfter silent} voter with a spare that has caught up. It never lowers
+     * the number of voters, and never gives an observer a vote. The leader's value counts: set it on all members.
+     */
+    public RaftNodeBuilder keepVoters(int value) {
+        memberPolicy = memberPolicy.withKeepVoters(value);
+        return this;
+    }
+
+    /**
+     * With {@link #keepVoters}, how long a voter must be silent until it changes places with a spare; default 5
+     * minutes. Choose more than a restart takes. The leader waits for two election timeouts at least.
+     */
+    public RaftNodeBuilder replaceAfter(Duration value) {
+        memberPolicy = memberPolicy.withReplaceAfter(value);
+        return this;
+    }
+
+    /**
+     * How long a learner or observer must be silent until the leader removes it, so that it holds back no version. With
+     * the default, zero, only {@linkplain #keepVoters spares} are removed: after a day, or when a version waits only
+     * for silent ones. Voters are never removed. The leader waits for two election timeouts at least.
+     */
+    public RaftNodeBuilder removeAfter(Duration value) {
+        memberPolicy = memberPolicy.withRemoveAfter(value);
         return this;
     }
 
@@ -302,7 +333,8 @@ public final class RaftNodeBuilder {
                 outvotesReplicas && config.compareReplicas(),
                 NodeLimits.NONE,
                 neverBootstraps,
-                holdsVersion);
+                holdsVersion,
+                memberPolicy);
         ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
         if (isNonBlocking && application.isOnDisk()) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");

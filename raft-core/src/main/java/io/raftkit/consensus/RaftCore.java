@@ -330,6 +330,11 @@ public final class RaftCore {
         server.levels.withholdVersion();
     }
 
+    /** Sets how this server replaces and removes silent members while it leads. Before any step. */
+    public void use(MemberPolicy policy) {
+        server.memberPolicy = policy;
+    }
+
     /** Whether this server was told of its removal, and has no later configuration. */
     public boolean knowsItsRemoval() {
         return server.knowsItsRemoval();

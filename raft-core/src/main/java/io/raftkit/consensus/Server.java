@@ -81,6 +81,8 @@ final class Server {
 
     final OwnLevels levels;
 
+    MemberPolicy memberPolicy = MemberPolicy.NONE;
+
     /** The levels that the other members named when they met this server to begin the cluster. Not durable. */
     final Map<NodeId, Levels> levelsOfFirstMembers = new TreeMap<>();
 

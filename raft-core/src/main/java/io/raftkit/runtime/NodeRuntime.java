@@ -225,6 +225,7 @@ public final class NodeRuntime implements AutoCloseable {
                 settings.random(),
                 loops.raft().nanoTime());
         core.withholdVersion();
+        core.use(settings.memberPolicy());
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;
     }

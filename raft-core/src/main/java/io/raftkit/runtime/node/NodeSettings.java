@@ -1,5 +1,6 @@
 package io.raftkit.runtime.node;
 
+import io.raftkit.consensus.MemberPolicy;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param limits its part of the limits of its host
  * @param neverBootstraps whether it begins no cluster with empty stores
  * @param holdsVersion whether a new version of the application waits for an operator
+ * @param memberPolicy how it replaces and removes silent members while it leads
  */
 public record NodeSettings(
         GroupId group,
@@ -42,7 +44,8 @@ public record NodeSettings(
         boolean mayBeOutvoted,
         NodeLimits limits,
         boolean neverBootstraps,
-        boolean holdsVersion) {
+        boolean holdsVersion,
+        MemberPolicy memberPolicy) {
     public NodeSettings {
         members = List.copyOf(members);
         long named = members.stream().map(Endpoint::id).distinct().count();
@@ -81,7 +84,8 @@ public record NodeSettings(
                 true,
                 NodeLimits.NONE,
                 false,
-                false);
+                false,
+                MemberPolicy.NONE);
     }
 
     /** The settings of a node whose state machine may block, and that delays no requests. */
@@ -110,7 +114,8 @@ public record NodeSettings(
                 mayBeOutvoted,
                 limits,
                 neverBootstraps,
-                holdsVersion);
+                holdsVersion,
+                memberPolicy);
     }
 
     /** These settings, with the limits of a host. */
@@ -128,7 +133,8 @@ public record NodeSettings(
                 mayBeOutvoted,
                 ofHost,
                 neverBootstraps,
-                holdsVersion);
+                holdsVersion,
+                memberPolicy);
     }
 
     /** The id and address of this node. */

@@ -65,6 +65,9 @@ public record ApplicationSpec(
         Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
         Optional<Boolean> holds = given.find(Settings.HOLD_VERSION);
         Optional<Boolean> outvotes = given.find(Settings.OUTVOTE_REPLICAS);
+        Optional<Integer> keepVoters = given.find(Settings.KEEP_VOTERS);
+        Optional<Duration> replaceAfter = given.find(Settings.REPLACE_AFTER);
+        Optional<Duration> removeAfter = given.find(Settings.REMOVE_AFTER);
         boolean neverBootstraps = !given.get(Settings.IN_MEMORY) && given.get(Settings.NEVER_BOOTSTRAP);
         if (neverBootstraps) {
             given.node().neverBootstrap();
@@ -73,6 +76,9 @@ public record ApplicationSpec(
             if (neverBootstraps) {
                 group.neverBootstrap();
             }
+            keepVoters.ifPresent(group::keepVoters);
+            replaceAfter.ifPresent(group::replaceAfter);
+            removeAfter.ifPresent(group::removeAfter);
             holds.ifPresent(group::holdVersion);
             outvotes.ifPresent(group::outvoteReplicas);
             linger.ifPresent(group::linger);

@@ -71,6 +71,12 @@ public final class GivenSettings {
             node.holdVersion((Boolean) value);
         } else if (setting.equals(Settings.OUTVOTE_REPLICAS)) {
             node.outvoteReplicas((Boolean) value);
+        } else if (setting.equals(Settings.KEEP_VOTERS)) {
+            node.keepVoters((Integer) value);
+        } else if (setting.equals(Settings.REPLACE_AFTER)) {
+            node.replaceAfter((Duration) value);
+        } else if (setting.equals(Settings.REMOVE_AFTER)) {
+            node.removeAfter((Duration) value);
         } else if (setting.equals(Settings.ADVERTISE)) {
             changeClientOptions(options -> options.advertise((String) value));
         }

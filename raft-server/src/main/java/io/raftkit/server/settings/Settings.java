@@ -58,6 +58,12 @@ public final class Settings {
             named(Setting.of("joinAs", Suffrage.class).orElse(Suffrage.LEARNER), "an observer never becomes a voter");
     public static final Setting<Boolean> NEVER_BOOTSTRAP =
             flag("neverBootstrap", "never begins an empty cluster; set it after the first start");
+    public static final Setting<Integer> KEEP_VOTERS = named(
+            Setting.of("keepVoters", Integer.class), "the number of voters; further members that join are spares");
+    public static final Setting<Duration> REPLACE_AFTER =
+            named(Setting.of("replaceAfter", Duration.class), "the silence after which a spare replaces a voter");
+    public static final Setting<Duration> REMOVE_AFTER =
+            named(Setting.of("removeAfter", Duration.class), "the silence after which a non-voter is removed");
     public static final Setting<HostPort> ADDRESS =
             named(text("address").as(Addresses::parse), "host:port of a node that joins");
     public static final Setting<HostPort> LISTEN =

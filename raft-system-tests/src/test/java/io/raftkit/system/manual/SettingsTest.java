@@ -102,6 +102,7 @@ class SettingsTest {
     void serverTakesTheListedSettingsByNameAndNoOthers() throws Exception {
         Set<String> listed = new TreeSet<>(
                 List.of("linger", "newestFeatures", "applicationVersion", "holdVersion", "outvoteReplicas"));
+        listed.addAll(List.of("keepVoters", "replaceAfter", "removeAfter"));
         for (String heading : List.of("Server", "Node", "Network", "Log on disk", "Snapshots on disk")) {
             listed.addAll(new SettingsTable(heading).names());
         }

@@ -1,0 +1,42 @@
+package io.raftkit.consensus;
+
+import java.time.Duration;
+
+/**
+ * The changes of members that a leader makes without a request.
+ *
+ * @param keepVoters the number of voters beyond which learners stay spares; 0 for no limit and no swaps
+ * @param replaceAfter the silence after which a voter is swapped with a spare
+ * @param removeAfter the silence after which any member without a vote is removed; zero if not set
+ */
+public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration removeAfter) {
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
+    /** Every learner becomes a voter, and no member is replaced or removed. */
+    public static final MemberPolicy NONE = new MemberPolicy(0, Duration.ofMinutes(5), Duration.ZERO);
+
+    public MemberPolicy {
+        if (keepVoters < 0) {
+            throw new IllegalArgumentException("keepVoters must not be negative, but is " + keepVoters);
+        }
+        if (replaceAfter.compareTo(Duration.ZERO) <= 0 || replaceAfter.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException(
+                    "replaceAfter must be more than zero and at most 100 years, but is " + replaceAfter);
+        }
+        if (removeAfter.isNegative() || removeAfter.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException("removeAfter must be from zero to 100 years, but is " + removeAfter);
+        }
+    }
+
+    public MemberPolicy withKeepVoters(int value) {
+        return new MemberPolicy(value, replaceAfter, removeAfter);
+    }
+
+    public MemberPolicy withReplaceAfter(Duration value) {
+        return new MemberPolicy(keepVoters, value, removeAfter);
+    }
+
+    public MemberPolicy withRemoveAfter(Duration value) {
+        return new MemberPolicy(keepVoters, replaceAfter, value);
+    }
+}
