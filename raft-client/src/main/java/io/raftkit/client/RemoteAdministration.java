@@ -159,7 +159,7 @@ public final class RemoteAdministration implements Administration {
     }
 
     private MemberChanges rulesFor(NodeStatus status) {
-        return new MemberChanges(this, () -> status, () -> completedFuture(0L), member -> Optional.empty());
+        return MemberChanges.from(status, this);
     }
 
     /** Any server's status if the leader cannot be asked. */

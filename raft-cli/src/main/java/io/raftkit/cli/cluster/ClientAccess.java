@@ -6,6 +6,7 @@ import io.raftkit.client.RemoteAdministration;
 import io.raftkit.client.ServerReport;
 import io.raftkit.client.ServerVersions;
 import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.RaftException;
@@ -154,6 +155,11 @@ final class ClientAccess implements ClusterAccess {
     @Override
     public boolean remove(NodeId id) throws IOException {
         return isComplete(administration.removeMember(id));
+    }
+
+    @Override
+    public void replace(NodeId old, Endpoint successor) throws IOException {
+        boolean unused = isComplete(MemberChanges.from(status(), administration).replace(old, successor));
     }
 
     @Override

@@ -26,6 +26,9 @@ public interface ClusterAccess extends AutoCloseable {
     /** Removes a member. Returns false if the change has not completed yet. */
     boolean remove(NodeId id) throws IOException;
 
+    /** Requests the next step of {@code MemberChanges.replace}, which may continue after this returns. */
+    void replace(NodeId old, Endpoint successor) throws IOException;
+
     /** Re-adds a member that has lost its data. Returns false if the change has not completed yet. */
     boolean readmit(NodeId id) throws IOException;
 

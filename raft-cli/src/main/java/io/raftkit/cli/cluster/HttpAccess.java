@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.backup.BackupReceiver;
 import io.raftkit.client.backup.BackupSender;
+import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -79,6 +80,20 @@ final class HttpAccess implements ClusterAccess {
     /** Whether a request has failed because the server has no such route or group. */
     static boolean isNotFound(IOException failure) {
         return failure instanceof Refusal refusal && refusal.status == HttpURLConnection.HTTP_NOT_FOUND;
+    }
+
+    /** Why a change of members has failed, over either port. A server before 0.4.0 calls a new route a bad request. */
+    static FailureCode codeOf(IOException failure) {
+        if (failure instanceof Refusal refusal) {
+            return refusal.code != null
+                    ? refusal.code
+                    : switch (refusal.status) {
+                        case HttpURLConnection.HTTP_BAD_REQUEST -> FailureCode.UNSUPPORTED;
+                        case HttpURLConnection.HTTP_CONFLICT -> FailureCode.CONFLICT;
+                        default -> FailureCode.FAILED;
+                    };
+        }
+        return failure.getCause() instanceof RaftException cause ? FailureCode.of(cause) : FailureCode.FAILED;
     }
 
     /** A server has answered with an error. */
@@ -226,9 +241,20 @@ final class HttpAccess implements ClusterAccess {
 
     @Override
     public boolean add(Endpoint member) throws IOException {
-        JsonNode body =
-                Cluster.JSON.createObjectNode().put("id", member.id().value()).put("addr", member.address());
-        return isComplete(exchange("POST", "/members", body.toString()));
+        return isComplete(exchange("POST", "/members", json(member)));
+    }
+
+    private static String json(Endpoint member) {
+        return Cluster.JSON
+                .createObjectNode()
+                .put("id", member.id().value())
+                .put("addr", member.address())
+                .toString();
+    }
+
+    @Override
+    public void replace(NodeId old, Endpoint successor) throws IOException {
+        send("POST", "/members/" + old + "/replace", json(successor));
     }
 
     @Override

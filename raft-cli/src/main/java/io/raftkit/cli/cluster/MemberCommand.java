@@ -1,6 +1,5 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
@@ -8,7 +7,6 @@ import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,7 +32,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class MemberCommand {
     /** How long to wait for a change after the server has answered that it continues. */
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    static final Duration LIMIT = Duration.ofMinutes(1);
 
     private static final int POLL_MILLIS = 200;
 
@@ -159,6 +157,7 @@ public final class MemberCommand {
             name = "replace",
             description = {
                 "Adds a member, waits until it votes, and then removes another one.",
+                "The new node may have the address of a dead member, and then also its id.",
                 "Start the new node meanwhile, and let it join. To move a member, only restart it with its new address."
             },
             footer = {"", "Example: raftkit member replace 3 5 localhost:6005"})
@@ -173,55 +172,18 @@ public final class MemberCommand {
         try (ClusterAccess cluster = in.connect()) {
             replace(cluster, leaving, member, in::done);
         }
-        in.done(in.removed(leaving));
+        if (!leaving.equals(member.id())) {
+            in.done(in.removed(leaving));
+        }
         return 0;
     }
 
     static void replace(ClusterAccess cluster, NodeId old, Endpoint member, Consumer<String> report)
             throws IOException, InterruptedException {
-        if (old.equals(member.id())) {
-            throw new IOException("node " + old + " cannot replace itself. To move it, restart it with its new"
-                    + " address; to replace it, choose a new id. Nothing was changed");
-        }
-        if (cluster.members().find(old).isEmpty()) {
-            throw new IOException("node " + old + " is not a member. Nothing was changed");
-        }
-        try {
-            add(cluster, member, LIMIT);
-        } catch (IOException e) {
-            String present =
-                    cluster.members().find(member.id()).orElseThrow(() -> e).address();
-            if (!MemberChanges.isSameAddress(present, member.address())) { // otherwise, it has joined by itself
-                throw new IOException(
-                        "node " + member.id() + " is already a member, at " + present + ". Nothing was changed", e);
-            }
-        }
-        report.accept("waiting until node " + member.id() + " votes");
-        awaitVote(cluster, member.id());
-        remove(cluster, old, LIMIT);
+        new Replacement(cluster, old, member, report).run();
     }
 
-    /** Has no time limit, because a large state takes long. The leader removes a learner that never connects. */
-    private static void awaitVote(ClusterAccess cluster, NodeId id) throws IOException, InterruptedException {
-        boolean wasMember = false; // the server may lag behind the leader
-        while (true) {
-            Optional<Members> members = cluster.committedMembers();
-            String suffrage =
-                    members.flatMap(now -> now.find(id)).map(Members::suffrage).orElse("");
-            if (suffrage.equals("voter")) {
-                return;
-            }
-            if (suffrage.equals("observer") || (wasMember && members.isPresent() && suffrage.isEmpty())) {
-                throw new IOException("node " + id + (suffrage.isEmpty() ? " is no longer a member" : " is an observer")
-                        + ", so it will not vote: no member was removed");
-            }
-            wasMember |= !suffrage.isEmpty();
-            Thread.sleep(POLL_MILLIS);
-        }
-    }
-
-    private static void add(ClusterAccess cluster, Endpoint member, Duration limit)
-            throws IOException, InterruptedException {
+    static void add(ClusterAccess cluster, Endpoint member, Duration limit) throws IOException, InterruptedException {
         if (!cluster.add(member) && !await(cluster, now -> now.find(member.id()).isPresent(), limit)) {
             throw new IOException("it is unknown whether node " + member.id() + " is added: the change is not"
                     + " committed yet, and may continue. See 'raftkit status'");

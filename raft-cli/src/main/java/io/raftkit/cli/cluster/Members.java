@@ -61,6 +61,10 @@ public record Members(@Nullable NodeId leader, long configurationIndex, List<Mem
         return members.stream().filter(member -> member.id().equals(id)).findFirst();
     }
 
+    List<NodeId> voters() {
+        return members.stream().filter(Member::isVoter).map(Member::id).toList();
+    }
+
     /** These members, if they are committed and not joint. */
     Optional<Members> ifCommitted(long commitIndex) {
         return configurationIndex <= commitIndex && replacing.isEmpty() ? Optional.of(this) : Optional.empty();

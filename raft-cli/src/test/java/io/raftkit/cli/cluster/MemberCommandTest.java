@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -33,6 +34,8 @@ class MemberCommandTest {
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "members" -> members("n1:voter n2:voter");
                     case "committedMembers" -> Optional.ofNullable(next.next()).map(MemberCommandTest::members);
+                    case "servers" -> Map.of();
+                    case "replace" -> null;
                     default -> {
                         if (arguments[0].toString().startsWith("n2=")) {
                             throw new IOException("node n2 is already a member");

@@ -41,6 +41,11 @@ public record MemberChanges(
         return new MemberChanges(node.administration(), node::status, node::readIndex, node::newIncarnation);
     }
 
+    /** The changes at a client, which derives the whole configuration from a server's status. */
+    public static MemberChanges from(NodeStatus status, Administration administration) {
+        return new MemberChanges(administration, () -> status, () -> completedFuture(0L), member -> Optional.empty());
+    }
+
     /** Whether two texts name one address. Looks no name up; an empty host and {@code localhost} are loopback. */
     public static boolean isSameAddress(String one, String other) {
         return normal(one).equals(normal(other));
@@ -53,13 +58,43 @@ public record MemberChanges(
     /** Adds a member whose id and address are both free. */
     public CompletableFuture<Long> add(Member wanted) {
         return change(status -> {
-            for (Endpoint member : status.configuration().endpoints()) {
-                if (member.id().equals(wanted.id()) || isSameAddress(member.address(), wanted.address())) {
-                    throw FailureCode.MEMBER_EXISTS.failure("node "
-                            + (member.equals(wanted.endpoint()) ? member.id() : member) + " is already a member");
-                }
-            }
+            requireFree(wanted, status.configuration());
             return status.configuration().with(wanted);
+        });
+    }
+
+    private static void requireFree(Member wanted, Configuration among) {
+        for (Endpoint member : among.endpoints()) {
+            if (member.id().equals(wanted.id()) || isSameAddress(member.address(), wanted.address())) {
+                throw FailureCode.MEMBER_EXISTS.failure(
+                        "node " + (member.equals(wanted.endpoint()) ? member.id() : member) + " is already a member");
+            }
+        }
+    }
+
+    /**
+     * Takes the next step of a replacement. The first adds the successor as a learner, also at the address of the old
+     * member. Once it has connected, the second gives it a vote and removes the old member, in one change that waits
+     * until it has caught up. In between, and if the successor is no learner, nothing changes.
+     */
+    public CompletableFuture<Long> replace(NodeId old, Endpoint successor) {
+        return change(status -> {
+            Configuration now = status.configuration();
+            if (!now.concerns(old)) {
+                throw noMember(old);
+            }
+            if (old.equals(successor.id())) {
+                throw FailureCode.INVALID.failure("node " + old + " cannot replace itself: readmit it instead");
+            }
+            Member known = now.member(successor.id()).orElse(null);
+            if (known == null || !isSameAddress(known.address(), successor.address())) {
+                Member learner = Member.joining(successor, Suffrage.LEARNER);
+                requireFree(learner, now.without(old));
+                return now.with(learner);
+            }
+            boolean isDue =
+                    known.suffrage() == Suffrage.LEARNER && !known.incarnation().equals(Incarnation.UNKNOWN);
+            return isDue ? now.without(old).with(known.with(Suffrage.VOTER)) : now;
         });
     }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code POST /members} adds one: {@code {"id": 4, "addr": "host:port"}};
  *   <li>{@code DELETE /members/{id}} removes one, also the leader itself;
  *   <li>{@code POST /members/{id}/readmit} re-adds a member that has lost its data;
+ *   <li>{@code POST /members/{id}/replace} takes the next step to replace a member by the one in the body;
  *   <li>{@code POST /leader} or {@code /leader/{id}} transfers leadership.
  * </ul>
  */
@@ -30,6 +31,7 @@ public final class MemberRoutes implements RequestHandler {
     private static final String MEMBERS = "/members";
     private static final String LEADER = "/leader";
     private static final String READMIT = "/readmit";
+    private static final String REPLACE = "/replace";
 
     private final MemberChanges changes;
     private final Supplier<NodeStatus> view;
@@ -92,6 +94,13 @@ public final class MemberRoutes implements RequestHandler {
         if (path.endsWith(READMIT) && !path.equals(MEMBERS + READMIT)) {
             NodeId id = NodeId.of(path.substring(MEMBERS.length() + 1, path.length() - READMIT.length()));
             return request.method().equals("POST") ? changed(changes.readmit(id)) : notAllowed(request, "POST");
+        }
+        if (path.endsWith(REPLACE) && !path.equals(MEMBERS + REPLACE)) {
+            NodeId old = NodeId.of(path.substring(MEMBERS.length() + 1, path.length() - REPLACE.length()));
+            return request.method().equals("POST")
+                    ? changed(changes.replace(
+                            old, MembersDocument.parse(request.body()).endpoint()))
+                    : notAllowed(request, "POST");
         }
         NodeId id = NodeId.of(path.substring(MEMBERS.length() + 1));
         return request.method().equals("DELETE") ? changed(changes.remove(id)) : notAllowed(request, "DELETE");

@@ -49,6 +49,7 @@ class CallersIT {
             "POST /members {\"id\": 4, \"addr\": \"127.0.0.1:6004\"}",
             "DELETE /members/3",
             "POST /members/2/readmit",
+            "POST /members/2/replace",
             "POST /leader");
 
     private static final Snapshot SNAPSHOT = new Snapshot(

@@ -1,0 +1,226 @@
+package io.raftkit.cli.cluster;
+
+import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.MemberChanges;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Suffrage;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The steps of {@code member replace}. Each follows from the committed members, so an interrupted command can be
+ * repeated. There is no time limit, because a large state takes long. The leader removes a learner that never connects.
+ */
+final class Replacement {
+    private static final int POLL_MILLIS = 500;
+
+    /** A leader reports an empty disk after an election timeout. */
+    private static final int POLLS_TO_SEE_LOSS = 60;
+
+    private static final Set<FailureCode> PASSING =
+            Set.of(FailureCode.CONFLICT, FailureCode.UNAVAILABLE, FailureCode.NOT_LOST);
+
+    private final ClusterAccess cluster;
+    private final NodeId old;
+    private final Endpoint member;
+    private final Consumer<String> report;
+    private final Set<String> reported = new HashSet<>();
+
+    Replacement(ClusterAccess cluster, NodeId old, Endpoint member, Consumer<String> report) {
+        this.cluster = cluster;
+        this.old = old;
+        this.member = member;
+        this.report = report;
+    }
+
+    void run() throws IOException, InterruptedException {
+        Members before = cluster.members();
+        Member leaving = before.find(old).orElseThrow(() -> refusal("node " + old + " is not a member"));
+        boolean isInPlace = MemberChanges.isSameAddress(leaving.address(), member.address());
+        if (!old.equals(member.id())) {
+            if (isInPlace && before.find(member.id()).isEmpty()) {
+                addInPlace();
+            } else {
+                add();
+            }
+            exchange();
+        } else if (isInPlace) {
+            readmit();
+            awaitVoters(before.voters().size());
+        } else {
+            throw refusal("node " + old + " cannot replace itself. To move it, restart it with its new address; to"
+                    + " replace it, choose a new id, or its address " + leaving.address());
+        }
+    }
+
+    private static IOException refusal(String reason) {
+        return new IOException(reason + ". Nothing was changed");
+    }
+
+    private void add() throws IOException, InterruptedException {
+        try {
+            MemberCommand.add(cluster, member, MemberCommand.LIMIT);
+        } catch (IOException e) {
+            String present =
+                    cluster.members().find(member.id()).orElseThrow(() -> e).address();
+            if (!MemberChanges.isSameAddress(present, member.address())) { // otherwise, it has joined by itself
+                throw refusal("node " + member.id() + " is already a member, at " + present);
+            }
+        }
+    }
+
+    private void addInPlace() throws IOException, InterruptedException {
+        if (runs(old, cluster.servers())) {
+            throw refusal("node " + old + " still runs at " + member.address() + ": stop it, or name another address");
+        }
+        while (cluster.members().find(member.id()).isEmpty()) {
+            if (!step()) {
+                add();
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Ends when the old member is removed. A learner that votes by itself leaves only that removal to do. */
+    private void exchange() throws IOException, InterruptedException {
+        say("waiting until node " + member.id() + " votes");
+        boolean wasMember = false; // the server may lag behind the leader
+        boolean takesSteps = true;
+        while (true) {
+            Members now = committed();
+            Suffrage suffrage = now.find(member.id()).map(Member::suffrage).orElse(null);
+            if (suffrage == Suffrage.OBSERVER || (wasMember && suffrage == null)) {
+                throw new IOException(
+                        "node " + member.id() + (suffrage == null ? " is no longer a member" : " is an observer")
+                                + ", so it will not vote: no member was removed");
+            }
+            wasMember = suffrage != null;
+            Suffrage ofOld = now.find(old).map(Member::suffrage).orElse(null);
+            boolean isVoteKept = ofOld == null || ofOld == Suffrage.LEARNER; // a spare may have taken it
+            if (suffrage == Suffrage.VOTER || (wasMember && isVoteKept && runs(member.id(), cluster.servers()))) {
+                if (ofOld != null) {
+                    requireMajorityWithoutOld(now);
+                    MemberCommand.remove(cluster, old, MemberCommand.LIMIT);
+                }
+                if (suffrage != Suffrage.VOTER) {
+                    say("node " + member.id() + " is a learner or spare: node " + old + " had no vote to pass on");
+                }
+                return;
+            }
+            if (wasMember && !isVoteKept && takesSteps) {
+                takesSteps = step();
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Returns false for a server of an earlier release, where every learner gets its vote without a request. */
+    private boolean step() throws IOException {
+        try {
+            cluster.replace(old, member);
+        } catch (IOException e) {
+            FailureCode code = HttpAccess.codeOf(e);
+            if (code == FailureCode.UNSUPPORTED) {
+                return false;
+            }
+            if (code != FailureCode.NO_MEMBER
+                    || cluster.members().find(member.id()).isEmpty()) {
+                tolerate(e); // otherwise, the step before has just removed the old member
+            }
+        }
+        return true;
+    }
+
+    /** The leader checks this too, but counts a voter for an election timeout after its failure. */
+    private void requireMajorityWithoutOld(Members now) throws IOException {
+        Map<String, ServerView> servers = cluster.servers();
+        List<NodeId> staying =
+                now.voters().stream().filter(id -> !id.equals(old)).toList();
+        List<NodeId> down = staying.stream().filter(id -> !runs(id, servers)).toList();
+        boolean isNeeded = now.voters().contains(old) && runs(old, servers);
+        if (isNeeded && (down.contains(member.id()) || 2 * down.size() >= staying.size())) {
+            throw new IOException("node " + old + " is still needed, because the voters " + down
+                    + " do not answer or have lost their data: start or replace them first. No member was removed");
+        }
+    }
+
+    /** The leader may also re-add the member by itself, before this command or during it. */
+    private void readmit() throws IOException, InterruptedException {
+        int pollsInDoubt = 0;
+        while (true) {
+            Map<String, ServerView> servers = cluster.servers();
+            ServerView view = servers.get(old.value());
+            if (view != null && view.details() != null && view.reason().isEmpty()) {
+                return;
+            }
+            try {
+                if (cluster.readmit(old)) {
+                    return;
+                }
+            } catch (IOException e) {
+                tolerate(e);
+            }
+            say("waiting until node " + old + " runs with an empty directory");
+            pollsInDoubt = runs(old, servers) ? pollsInDoubt + 1 : 0;
+            if (pollsInDoubt > POLLS_TO_SEE_LOSS) {
+                throw new IOException(
+                        "node " + old + " runs, and has its data or was re-added before: see 'raftkit status'");
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** A spare may take the vote that the member has lost with its data. */
+    private void awaitVoters(int number) throws IOException, InterruptedException {
+        Members now;
+        do {
+            Thread.sleep(POLL_MILLIS); // first, because the server may lag behind the leader
+            now = committed();
+        } while (now.find(old).filter(found -> !found.isVoter()).isPresent()
+                && now.voters().size() < number);
+        Member found = now.find(old).orElseThrow(() -> new IOException("node " + old + " is no longer a member"));
+        say("node " + old + " runs at " + found.address() + ", as " + Members.suffrage(found));
+    }
+
+    private Members committed() throws IOException, InterruptedException {
+        while (true) {
+            Optional<Members> members = cluster.committedMembers();
+            if (members.isPresent()) {
+                return members.get();
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Whether a server has answered and has a log, or cannot be asked but is connected to one that has answered. */
+    private static boolean runs(NodeId id, Map<String, ServerView> servers) {
+        ServerView own = servers.get(id.value());
+        return own != null && own.details() != null
+                ? !"newcomer".equals(own.role())
+                        && !"stopped".equals(own.details().cause())
+                : servers.values().stream().anyMatch(other -> other.connected().contains(id.value()));
+    }
+
+    private void tolerate(IOException failure) throws IOException {
+        FailureCode code = HttpAccess.codeOf(failure);
+        if (!PASSING.contains(code)) {
+            throw failure;
+        }
+        if (code == FailureCode.UNAVAILABLE) {
+            say("trying again: " + failure.getMessage());
+        }
+    }
+
+    private void say(String line) {
+        if (reported.add(line)) {
+            report.accept(line);
+        }
+    }
+}
