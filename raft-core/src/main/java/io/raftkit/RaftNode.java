@@ -108,6 +108,11 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
         return monitor.declaredVersion();
     }
 
+    /** Whether this node is a learner that gets no vote for now, by its {@link RaftNodeBuilder#keepVoters}. */
+    public boolean isSpare() {
+        return monitor.isSpareIn(status().configuration());
+    }
+
     /** Whether this node has caught up with a new version, and holds it until {@link #confirmVersion}. */
     public boolean awaitsConfirmation() {
         return monitor.awaitsConfirmation();

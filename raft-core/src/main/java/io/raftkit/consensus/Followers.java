@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,9 +89,14 @@ final class Followers {
 
     /** The highest levels that all members support. A member that has not reported counts with the levels in use. */
     Levels understoodByAll() {
+        return understoodBy(id -> true);
+    }
+
+    /** The same for the leader and some of the other members. */
+    Levels understoodBy(Predicate<NodeId> counts) {
         Levels lowest = server.levels.declared();
         for (Map.Entry<NodeId, Progress> follower : progress.entrySet()) {
-            if (!follower.getKey().equals(server.self)) {
+            if (!follower.getKey().equals(server.self) && counts.test(follower.getKey())) {
                 lowest = lowest.lowest(follower.getValue().levels());
             }
         }

@@ -143,6 +143,7 @@ final class Leader extends Role {
         transfer.expire();
         beginReads();
         if (server.now() >= heartbeatAt) {
+            membership.countSilence(heartbeatAt);
             heartbeat();
             membership.tick();
             if (transfer.tick()) {

@@ -1,5 +1,6 @@
 package io.raftkit.consensus;
 
+import io.raftkit.model.Configuration;
 import java.time.Duration;
 
 /**
@@ -26,6 +27,11 @@ public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration remov
         if (removeAfter.isNegative() || removeAfter.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException("removeAfter must be from zero to 100 years, but is " + removeAfter);
         }
+    }
+
+    /** How many learners may become voters without a swap; negative if there are too many voters. */
+    public int freePlaces(Configuration configuration) {
+        return keepVoters > 0 ? keepVoters - configuration.voters().size() : Integer.MAX_VALUE;
     }
 
     public MemberPolicy withKeepVoters(int value) {

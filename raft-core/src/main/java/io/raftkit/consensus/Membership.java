@@ -46,6 +46,7 @@ final class Membership {
 
     private final Server server;
     private final Followers followers;
+    private final Spares spares;
     private final Consumer<Configuration> append;
     private final Map<NodeId, CatchUp> catchingUp = new TreeMap<>();
     private final Set<NodeId> removed = new TreeSet<>();
@@ -62,6 +63,7 @@ final class Membership {
         this.server = server;
         this.followers = followers;
         this.append = append;
+        this.spares = new Spares(server, followers);
     }
 
     /**
@@ -119,7 +121,7 @@ final class Membership {
         } else if (pending != null) {
             step(pending, current);
         } else {
-            promote(current);
+            followPolicy(current);
         }
     }
 
@@ -228,13 +230,9 @@ final class Membership {
         }
     }
 
-    private void promote(Configuration current) {
-        Configuration next = current;
-        for (Member member : current.members()) {
-            if (member.suffrage() == Suffrage.LEARNER && hasCaughtUp(member)) {
-                next = next.with(member.with(Suffrage.VOTER));
-            }
-        }
+    private void followPolicy(Configuration current) {
+        catchingUp.keySet().removeIf(spares::isInReserve);
+        Configuration next = spares.next(this::hasCaughtUp);
         if (!next.equals(current)) {
             appendInOneOrTwoSteps(next, current);
         }
@@ -263,6 +261,11 @@ final class Membership {
         advance();
         moved(server.self, server.unrecordedAddress());
         raiseLevels();
+    }
+
+    /** Called before every heartbeat, with the time at which it was due. */
+    void countSilence(long dueAt) {
+        spares.countSilence(dueAt);
     }
 
     void raiseLevels() {
@@ -307,10 +310,7 @@ final class Membership {
 
     /** Whether no change is under way or due, and no learner that responds waits for its vote. */
     boolean isIdle() {
-        return isFree()
-                && withHigherLevels().isEmpty()
-                && server.configuration().members().stream()
-                        .noneMatch(member -> member.suffrage() == Suffrage.LEARNER && followers.isAlive(member.id()));
+        return isFree() && withHigherLevels().isEmpty() && spares.isIdle();
     }
 
     private boolean isFree() {

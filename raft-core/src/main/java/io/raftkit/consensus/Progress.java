@@ -39,6 +39,9 @@ final class Progress {
     /** When the follower last responded. */
     private long lastContact;
 
+    /** When the follower last responded in state {@code SNAPSHOT}. */
+    private long lastSnapshotContact = Long.MIN_VALUE;
+
     /** When {@code matchIndex} last advanced, or entries were sent while none were in flight. */
     private long lastProgress;
 
@@ -113,6 +116,14 @@ final class Progress {
         lastContact = now;
         hasResponded = true;
         isDisconnected = false;
+        if (state == State.SNAPSHOT) {
+            lastSnapshotContact = now;
+        }
+    }
+
+    /** Whether the follower was receiving a snapshot at most so many nanoseconds before its last response. */
+    boolean wasInstalling(long nanos) {
+        return lastSnapshotContact >= lastContact - nanos;
     }
 
     /** Ends the follower's quiet time, in which the leader last had contact at {@code contact}. */

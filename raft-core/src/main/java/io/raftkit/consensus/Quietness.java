@@ -92,6 +92,11 @@ final class Quietness {
         return afterTimeouts(2 + server.random.nextInt(TIMEOUTS_PER_MARK - 1));
     }
 
+    /** More nanoseconds than a quiet leader plans to wait between two marks. */
+    long longestRest() {
+        return TIMEOUTS_UNTIL_OVERDUE * server.electionTimeout();
+    }
+
     long nextMarkAt() {
         return afterTimeouts(TIMEOUTS_PER_MARK);
     }

@@ -1,5 +1,6 @@
 package io.raftkit.runtime;
 
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
@@ -8,6 +9,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Suffrage;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
@@ -69,6 +71,14 @@ public final class NodeMonitor {
     /** See {@code RaftNode.supportedLevels}. */
     public Levels supportedLevels() {
         return settings.levels();
+    }
+
+    public boolean isSpareIn(Configuration configuration) {
+        return settings.memberPolicy().freePlaces(configuration) <= 0
+                && configuration
+                        .member(id())
+                        .filter(self -> self.suffrage() == Suffrage.LEARNER)
+                        .isPresent();
     }
 
     /** See {@code RaftNode.health}. */

@@ -213,6 +213,11 @@ final class TestCore {
         return this;
     }
 
+    TestCore uses(MemberPolicy policy) {
+        core.use(policy);
+        return this;
+    }
+
     /** The effects of recovery. */
     List<Effect> recovery() {
         return recovery;

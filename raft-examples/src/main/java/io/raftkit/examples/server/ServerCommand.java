@@ -132,6 +132,24 @@ public final class ServerCommand implements Callable<Integer> {
             description = "With an empty directory, wait for the existing cluster. Set it after the first start.")
     private boolean neverBootstraps;
 
+    @Option(
+            names = "--keep-voters",
+            paramLabel = "N",
+            description = "The number of voters. Further nodes that join are spares. Default: all vote.")
+    private int keepVoters;
+
+    @Option(
+            names = "--replace-after",
+            paramLabel = "TIME",
+            description = "The silence after which a spare replaces a voter. Default: 5m.")
+    private @Nullable String replaceAfter;
+
+    @Option(
+            names = "--remove-after",
+            paramLabel = "TIME",
+            description = "The silence after which a member without a vote is removed.")
+    private @Nullable String removeAfter;
+
     @Mixin
     private TimingFlags timing = new TimingFlags();
 

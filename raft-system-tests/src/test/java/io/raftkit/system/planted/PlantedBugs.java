@@ -30,6 +30,7 @@ final class PlantedBugs {
     static final Path COORDINATION = Path.of("src/test/resources/planted/coordination");
     static final Path HOSTS = Path.of("src/test/resources/planted/hosts");
     static final Path JOBS = Path.of("src/test/resources/planted/jobs");
+    static final Path SPARES = Path.of("src/test/resources/planted/spares");
 
     private static final int WANTED = Integer.getInteger("raftkit.planted.findings", 1);
     private static final boolean HONEST = System.getProperty("raftkit.planted.honest") != null || WANTED > 1;
@@ -69,7 +70,7 @@ final class PlantedBugs {
     }
 
     private static boolean exists(String name) {
-        return Stream.of(CORE, COORDINATION, HOSTS, JOBS)
+        return Stream.of(CORE, COORDINATION, HOSTS, JOBS, SPARES)
                 .anyMatch(folder -> Files.exists(folder.resolve(name + ".bug")));
     }
 

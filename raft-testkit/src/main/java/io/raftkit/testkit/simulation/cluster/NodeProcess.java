@@ -111,6 +111,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         loops = new VirtualLoops(
                 cluster.time(), this, clock, random.split(), cluster.settings().jitterNanos());
         RaftNodeBuilder builder = cluster.bootstrap().builder(node);
+        node.settings().accept(builder);
         cluster.settings().snapshotPolicy().ifPresent(builder::snapshotPolicy);
         raft = builder.config(cluster.settings().config())
                 .newestFeatures(node.newestFeatures())

@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation.cluster;
 
 import io.raftkit.RaftNode;
+import io.raftkit.RaftNodeBuilder;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
@@ -31,6 +32,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,7 @@ public final class SimulatedNode implements Machine {
     private boolean wasRecovered;
     private int newestFeatures = Levels.NEWEST;
     private boolean hasStarted;
+    private Consumer<RaftNodeBuilder> settings = builder -> {};
     private @Nullable Suffrage joinAs;
     private @Nullable NodeProcess process;
 
@@ -101,6 +104,15 @@ public final class SimulatedNode implements Machine {
     /** Sets the suffrage that the node requests at its next start; null for none. */
     public void joinAs(@Nullable Suffrage suffrage) {
         joinAs = suffrage;
+    }
+
+    /** Gives the node further settings from its next start on. */
+    public void configure(Consumer<RaftNodeBuilder> further) {
+        settings = further;
+    }
+
+    Consumer<RaftNodeBuilder> settings() {
+        return settings;
     }
 
     /** Sets the newest feature level that the node supports from its next start on. */

@@ -1,0 +1,133 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Levels;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Suffrage;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Chooses the changes that a leader makes by its {@link MemberPolicy} (ADR 0059). A spare is a learner for which no
+ * voter's place is free. With three voters to keep:
+ *
+ * <pre>
+ *   n1 n2 n3, learner n4  ── n3 is silent ──▶  (n1 n2 n4)+(n1 n2 n3)  ──▶  n1 n2 n4, learner n3
+ * </pre>
+ *
+ * <p>The voters that answer are a majority of both halves, so a swap completes even if the spare fails meanwhile.
+ */
+final class Spares {
+    private static final Duration KEEP_SILENT_SPARE = Duration.ofDays(1);
+
+    private final Server server;
+    private final Followers followers;
+    private final MemberPolicy policy;
+    private final Silences silences;
+
+    Spares(Server server, Followers followers) {
+        this.server = server;
+        this.followers = followers;
+        this.policy = server.memberPolicy;
+        this.silences = new Silences(server, followers);
+    }
+
+    /** See {@link Silences#count}. */
+    void countSilence(long dueAt) {
+        if (keepsVoters() || !policy.removeAfter().isZero()) {
+            silences.count(dueAt);
+        }
+    }
+
+    /** The configuration that should follow the one in force; an equal one if no change is due. */
+    Configuration next(Predicate<Member> hasCaughtUp) {
+        Configuration current = server.configuration();
+        List<Member> ready = candidates(0).stream().filter(hasCaughtUp).toList();
+        Configuration next = current;
+        if (ready.isEmpty()) {
+            for (Member member : gone(0)) {
+                next = next.without(member.id());
+            }
+        } else if (freePlaces() > 0) {
+            for (Member learner : ready.subList(0, Math.min(freePlaces(), ready.size()))) {
+                next = next.with(learner.with(Suffrage.VOTER));
+            }
+        } else if (server.quorum().holds(followers::isReachable)) {
+            next = next.with(silentVoters(0).get(0).with(Suffrage.LEARNER));
+            next = next.with(ready.get(0).with(Suffrage.VOTER));
+        }
+        return next;
+    }
+
+    /** Whether the member is not about to get a vote. It must show anew that it keeps up when it is needed. */
+    boolean isInReserve(NodeId id) {
+        return keepsVoters()
+                && candidates(0).stream().noneMatch(member -> member.id().equals(id));
+    }
+
+    /** Whether the group may fall quiet. Before a change, it stays awake and asks the silent member with each heartbeat. */
+    boolean isIdle() {
+        long ahead = server.quietness.longestRest();
+        return candidates(ahead).stream().noneMatch(member -> followers.isAlive(member.id()))
+                && gone(ahead).isEmpty();
+    }
+
+    private boolean keepsVoters() {
+        return policy.keepVoters() > 0;
+    }
+
+    private int freePlaces() {
+        return policy.freePlaces(server.configuration());
+    }
+
+    /** The learners that may get a vote once they have caught up. */
+    private List<Member> candidates(long ahead) {
+        if (!keepsVoters()) {
+            return members(Spares::isLearner);
+        }
+        boolean areNeeded = freePlaces() > 0 || !silentVoters(ahead).isEmpty();
+        return members(member -> areNeeded
+                && isLearner(member)
+                && followers.isReachable(member.id())
+                && !followers.isBehind(member.id()));
+    }
+
+    private List<Member> silentVoters(long ahead) {
+        return members(member -> member.isVoter() && silences.reaches(member.id(), policy.replaceAfter(), ahead));
+    }
+
+    /** The members without a vote that are to be removed. */
+    private List<Member> gone(long ahead) {
+        if (!policy.removeAfter().isZero()) {
+            return members(member -> !member.isVoter() && silences.reaches(member.id(), policy.removeAfter(), ahead));
+        }
+        if (!keepsVoters()) {
+            return List.of();
+        }
+        List<Member> silent =
+                members(member -> isLearner(member) && silences.reaches(member.id(), policy.replaceAfter(), ahead));
+        return silent.stream()
+                .filter(spare ->
+                        holdsBackLevels(spare, silent) || silences.reaches(spare.id(), KEEP_SILENT_SPARE, ahead))
+                .toList();
+    }
+
+    /** A member that was added and has never connected keeps its time to start. */
+    private boolean holdsBackLevels(Member spare, List<Member> silent) {
+        Levels ofOthers = followers.understoodBy(
+                id -> silent.stream().noneMatch(member -> member.id().equals(id)));
+        return !spare.incarnation().equals(Incarnation.UNKNOWN)
+                && !followers.understoodBy(spare.id()::equals).covers(ofOthers);
+    }
+
+    private static boolean isLearner(Member member) {
+        return member.suffrage() == Suffrage.LEARNER;
+    }
+
+    private List<Member> members(Predicate<Member> condition) {
+        return server.configuration().members().stream().filter(condition).toList();
+    }
+}

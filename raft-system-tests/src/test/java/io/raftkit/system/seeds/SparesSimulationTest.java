@@ -1,0 +1,26 @@
+package io.raftkit.system.seeds;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** {@code -Draftkit.seeds=N} sets the number of runs, and {@code -Draftkit.from=S} the first one. */
+@Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
+class SparesSimulationTest {
+    static LongStream seeds() {
+        long from = Long.getLong("raftkit.from", 0);
+        return LongStream.range(from, from + Long.getLong("raftkit.seeds", 8));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void eachLostVoterAndNoOtherIsSwappedInOneJointChange(long seed) {
+        assertThat(SparesSimulation.swapsOf(seed)).isEqualTo(SparesSimulation.LOSSES);
+    }
+}
