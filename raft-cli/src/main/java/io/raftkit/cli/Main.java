@@ -2,11 +2,13 @@ package io.raftkit.cli;
 
 import io.raftkit.cli.backup.BackupCommand;
 import io.raftkit.cli.backup.RecoverCommand;
+import io.raftkit.cli.backup.RecoverGroupsCommand;
 import io.raftkit.cli.backup.RestoreCommand;
 import io.raftkit.cli.backup.RestoreGroupsCommand;
 import io.raftkit.cli.backup.SnapshotCommand;
 import io.raftkit.cli.cluster.DrainCommand;
 import io.raftkit.cli.cluster.GroupCommand;
+import io.raftkit.cli.cluster.HostCommand;
 import io.raftkit.cli.cluster.LeaderCommand;
 import io.raftkit.cli.cluster.LockCommand;
 import io.raftkit.cli.cluster.MemberCommand;
@@ -93,7 +95,10 @@ public final class Main {
                 .addSubcommand(new MemberCommand())
                 .addSubcommand(new LeaderCommand())
                 .addSubcommand(new VersionCommand())
-                .addSubcommand(new CommandLine(new GroupCommand()).addSubcommand(new RestoreGroupsCommand()))
+                .addSubcommand(new CommandLine(new GroupCommand())
+                        .addSubcommand(new RestoreGroupsCommand())
+                        .addSubcommand(new RecoverGroupsCommand()))
+                .addSubcommand(new HostCommand())
                 .addSubcommand(new DrainCommand())
                 .addSubcommand(new LockCommand())
                 .addSubcommand(new BackupCommand())

@@ -96,6 +96,14 @@ final class HttpAccess implements ClusterAccess {
         return failure.getCause() instanceof RaftException cause ? FailureCode.of(cause) : FailureCode.FAILED;
     }
 
+    /** A failure as a client port would report it. */
+    static RaftException asOfClientPort(IOException failure) {
+        if (failure instanceof Refusal refusal && refusal.code != null) {
+            return refusal.code.failure(refusal.reason);
+        }
+        return FailureCode.UNAVAILABLE.failure(ErrorText.of(failure));
+    }
+
     /** A server has answered with an error. */
     private static final class Refusal extends IOException {
         private static final long serialVersionUID = 1;

@@ -11,6 +11,7 @@ import io.raftkit.transport.netty.TlsOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,9 +115,7 @@ public class ServerOptions {
         }
         Certificates tls = clients.certificates;
         if ((tls == null) != (trust == null)) {
-            throw new ParameterException(
-                    Objects.requireNonNull(command).commandLine(),
-                    "TLS at a client port needs both --tls-cert and --tls-trust");
+            throw wrongUsage("TLS at a client port needs both --tls-cert and --tls-trust");
         }
         if (tls != null && trust != null) {
             Path key = tls.key == null ? tls.certificate : tls.key;
@@ -175,6 +174,10 @@ public class ServerOptions {
         return token;
     }
 
+    ParameterException wrongUsage(String message) {
+        return new ParameterException(Objects.requireNonNull(command).commandLine(), message);
+    }
+
     /** The standard output of the command. */
     public Output out() {
         return Output.of(command);
@@ -195,6 +198,13 @@ public class ServerOptions {
         if (!isJson) {
             out().println(line);
         }
+    }
+
+    /** Prints why a command fails after its regular output. */
+    void error(String line) {
+        PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
+        errors.println("error: " + Output.printable(line));
+        errors.flush();
     }
 
     /** Prints one line that says what was done. */
