@@ -92,7 +92,7 @@ public final class RaftServer implements AutoCloseable {
         return new ScheduledThreadPoolExecutor(1, daemons(name), new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    private static ThreadFactory daemons(String name) {
+    static ThreadFactory daemons(String name) {
         return task -> {
             Thread thread = new Thread(task, name);
             thread.setDaemon(true);
@@ -169,9 +169,10 @@ public final class RaftServer implements AutoCloseable {
     }
 
     /**
-     * Whether the node has known no leader for ten election timeouts, and a member is not connected. A readiness probe
-     * must pass then if the members are started one after the other, as {@code /health/ready} does. For a host:
-     * whether it is ready although most of its groups cannot serve.
+     * Whether the node has known no leader for ten election timeouts, and the members that it lacks seem not to be
+     * started: none listens at its address, or is an earlier pod of its StatefulSet. That check takes up to half a
+     * second. A readiness probe must pass then if the members are started one after the other, as {@code
+     * /health/ready} does. For a host: whether it is ready although most of its groups cannot serve.
      */
     public boolean waitsForOthers() {
         return served.waitsForOthers();
@@ -180,6 +181,11 @@ public final class RaftServer implements AutoCloseable {
     /** The {@linkplain RaftNode#risks risks} of the node or host, with those of the tokens and ports. */
     public List<Risk> risks() {
         return served.risks();
+    }
+
+    /** Why the node or host has stopped by itself; empty if it has not. A group that fails stops alone. */
+    public Optional<Throwable> failure() {
+        return served.failure();
     }
 
     /** The id of the node, and its address for other nodes. */

@@ -10,11 +10,14 @@ import io.raftkit.error.RaftException;
 import io.raftkit.error.StorageException;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Suffrage;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
 import io.raftkit.server.routes.Announcements;
@@ -47,6 +50,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +63,7 @@ final class ServedNode implements Served {
     private final Transport transport;
     private final NodeEvents events;
     private final RaftNode node;
+    private final AbsentMembers absent;
 
     /** Whether {@link #waitsForOthers} has ever seen all members connected. */
     private volatile boolean hasMetAll;
@@ -86,6 +91,8 @@ final class ServedNode implements Served {
                 .addListener(events);
         spec.application().listeners().forEach(builder::addListener);
         Endpoint self = plan.self().endpoint();
+        ThreadFactory threads = RaftServer.daemons("raftkit-" + self.id() + "-readiness");
+        absent = new AbsentMembers(self, task -> threads.newThread(task).start());
         if (plan.joins()) {
             builder.joinAs(spec.network().joinAs(), self, plan.others().toArray(Endpoint[]::new));
         } else {
@@ -202,17 +209,41 @@ final class ServedNode implements Served {
 
     @Override
     public CompletableFuture<HttpResponse> probe(String path) {
-        boolean mustServe = path.equals(Health.PATHS + "ready") && !waitsForOthers();
-        String asked = mustServe ? Health.PATHS + "serving" : path;
-        return Health.answer(asked, node.health(), config.electionTimeout(), node::readIndex);
+        return path.equals(Health.PATHS + "ready")
+                ? awaitsStartOfOthers().thenCompose(waits -> answer(waits ? path : Health.PATHS + "serving"))
+                : answer(path);
+    }
+
+    private CompletableFuture<HttpResponse> answer(String probe) {
+        return Health.answer(probe, node.health(), config.electionTimeout(), node::readIndex);
+    }
+
+    @Override
+    public boolean waitsForOthers() {
+        return awaitsStartOfOthers().join();
+    }
+
+    private CompletableFuture<Boolean> awaitsStartOfOthers() {
+        if (!lacksLeaderAndMembers()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        Configuration members = node.status().configuration();
+        List<Endpoint> others = members.members().isEmpty() ? spec.plan().others() : members.endpoints();
+        List<NodeId> needed = node.gauges().peers().stream()
+                .filter(peer -> !peer.isConnected())
+                .map(NodeGauges.Peer::id)
+                .filter(id -> members.member(id).stream().noneMatch(each -> each.suffrage() == Suffrage.OBSERVER))
+                .toList();
+        return absent.areNotStarted(
+                others,
+                others.stream().filter(each -> needed.contains(each.id())).toList());
     }
 
     /**
      * See {@link RaftServer#waitsForOthers}. A node that has lost its data waits only until it has met all others: a
      * rolling restart that went on would take the data of the next one.
      */
-    @Override
-    public boolean waitsForOthers() {
+    private boolean lacksLeaderAndMembers() {
         NodeHealth health = node.health();
         if (!health.isLive()) {
             return false;

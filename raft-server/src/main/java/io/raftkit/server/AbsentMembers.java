@@ -1,0 +1,95 @@
+package io.raftkit.server;
+
+import io.raftkit.model.Endpoint;
+import io.raftkit.transport.netty.HostPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * Tells members that have yet to be started from members that this node is cut off from. A node without a leader must
+ * be ready in the first case, or an ordered start stops. It must not in the second, or a bad rollout goes on.
+ *
+ * <p>Two signs show that a member runs although it is not connected: it listens at its address, or it is an earlier pod
+ * of the same StatefulSet. Kubernetes starts pods from the first and updates them from the last, so the second sign
+ * also works behind a firewall or without DNS.
+ */
+final class AbsentMembers {
+    private static final Pattern POD = Pattern.compile("([^.]+)-([0-9]{1,6})\\..*");
+    private static final int CONNECT_MILLIS = 2_000;
+
+    /** A node waits for the caller's first message. A proxy without a node behind it closes within this time. */
+    private static final int SILENCE_MILLIS = 300;
+
+    /** Less than the default timeout of a probe of Kubernetes. */
+    private static final int ANSWER_MILLIS = 500;
+
+    private final Endpoint self;
+    private final Executor threads;
+
+    // Guarded by this object.
+    private CompletableFuture<Boolean> check = CompletableFuture.completedFuture(false);
+    private boolean lastResult;
+
+    /** The tasks for {@code threads} block, and run one at a time. */
+    AbsentMembers(Endpoint self, Executor threads) {
+        this.self = self;
+        this.threads = threads;
+    }
+
+    /**
+     * Whether members are missing, and none of them seems to run. If that takes long, the previous result counts.
+     *
+     * @param others the other members
+     * @param missing those of them that are not connected
+     */
+    synchronized CompletableFuture<Boolean> areNotStarted(List<Endpoint> others, List<Endpoint> missing) {
+        if (missing.isEmpty() || lacksEarlierPod(others, missing)) {
+            return CompletableFuture.completedFuture(false);
+        }
+        if (check.isDone()) {
+            lastResult = check.join();
+            check = CompletableFuture.supplyAsync(() -> missing.stream().noneMatch(AbsentMembers::listens), threads);
+        }
+        return check.copy().completeOnTimeout(lastResult, ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Pods have the names {@code SET-0.SERVICE}, {@code SET-1.SERVICE} and so on. */
+    private boolean lacksEarlierPod(List<Endpoint> others, List<Endpoint> missing) {
+        Matcher own = POD.matcher(self.address());
+        return own.matches()
+                && ordinals(own.group(1), others).anyMatch(ordinal -> ordinal == 0)
+                && ordinals(own.group(1), missing).anyMatch(ordinal -> ordinal < Integer.parseInt(own.group(2)));
+    }
+
+    private static IntStream ordinals(String set, List<Endpoint> members) {
+        return members.stream()
+                .map(member -> POD.matcher(member.address()))
+                .filter(pod -> pod.matches() && pod.group(1).equals(set))
+                .mapToInt(pod -> Integer.parseInt(pod.group(2)));
+    }
+
+    private static boolean listens(Endpoint member) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            HostPort address = HostPort.parse(member.address());
+            socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
+            socket.setSoTimeout(SILENCE_MILLIS);
+            try {
+                return socket.getInputStream().read() >= 0;
+            } catch (SocketTimeoutException staysOpen) {
+                return true;
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+}
