@@ -67,6 +67,7 @@ public final class Coordination implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
+    final LeaseHolders holders = new LeaseHolders();
     private final RaftAccess access;
     private final Duration sessionTimeout;
     private final @Nullable RaftServer server;
@@ -160,6 +161,11 @@ public final class Coordination implements AutoCloseable {
             throw new IllegalStateException("this coordination uses the node or client that was passed to on(..)");
         }
         return server;
+    }
+
+    /** The live threads that have asked for a lease and not released it. After {@link #close}, they no longer can. */
+    public Set<Thread> leaseHolders() {
+        return holders.alive();
     }
 
     /** The state machine for each node, alone or beside those of the application: see {@link StateMachines}. */

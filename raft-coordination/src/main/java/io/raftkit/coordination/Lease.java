@@ -77,6 +77,12 @@ public final class Lease implements AutoCloseable {
 
     CompletableFuture<Optional<Lease>> acquire() {
         CompletableFuture<Optional<Lease>> answer = newAnswer();
+        coordination.holders.add(this);
+        var unused = answer.whenComplete((lease, failure) -> {
+            if (failure != null || lease.isEmpty()) {
+                coordination.holders.remove(this);
+            }
+        });
         acquire(answer, 1);
         return answer;
     }
@@ -217,7 +223,9 @@ public final class Lease implements AutoCloseable {
             isReleased = true;
             keptUntil = began + times.atLeast.toNanos();
         }
-        return release(keptUntil);
+        CompletableFuture<Void> released = release(keptUntil);
+        coordination.holders.remove(this); // from here on, closing the coordination waits for the release
+        return released;
     }
 
     /** Releases the lease without waiting for the cluster. */

@@ -20,24 +20,39 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.core.env.Environment;
 
 /** Shows the node, the members and the locks. Spring Boot offers its changes only if its access is unrestricted. */
 @Endpoint(id = "raftkit", defaultAccess = Access.READ_ONLY)
 final class ClusterEndpoint {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+    private static final String ACCESS = "management.endpoint.raftkit.access";
     private static final int MAX_LOCKS = 1_000;
 
     private final ClusterLink link;
+    private final boolean isOnlyEnabled;
 
-    ClusterEndpoint(ClusterLink link) {
+    ClusterEndpoint(ClusterLink link, Environment environment) {
         this.link = link;
+        this.isOnlyEnabled = isOnlyEnabled(environment);
+    }
+
+    /** Spring Boot takes its older properties for enabling an endpoint as unrestricted access. */
+    private static boolean isOnlyEnabled(Environment environment) {
+        String access =
+                environment.getProperty(ACCESS, environment.getProperty("management.endpoints.access.default", ""));
+        return !access.strip().equalsIgnoreCase("unrestricted")
+                && Stream.of("management.endpoint.raftkit.enabled", "management.endpoints.enabled-by-default")
+                        .anyMatch(name -> environment.getProperty(name, Boolean.class, false));
     }
 
     /** A node answers also without a leader. Parts that need one are then replaced by the reason. */
@@ -110,6 +125,10 @@ final class ClusterEndpoint {
     /** Answers when the change is complete. */
     @WriteOperation
     public Map<String, Object> change(@Selector String action, String target) throws InterruptedException {
+        if (isOnlyEnabled) {
+            throw new UnsupportedOperationException("this endpoint is read-only: protect the actuator, and set "
+                    + ACCESS + "=unrestricted instead of enabled");
+        }
         try {
             return switch (action) {
                 case "revoke" ->
@@ -118,14 +137,28 @@ final class ClusterEndpoint {
                             await(link.coordination().locks().revokeAsync(target, CHANGE_TIMEOUT), CHANGE_TIMEOUT));
                 case "transfer" -> transfer(NodeId.of(target));
                 case "remove" -> remove(NodeId.of(target));
-                case "confirm" -> confirm(Integer.parseInt(target));
+                case "confirm" -> confirm(version(target));
                 default ->
                     throw new IllegalArgumentException(
                             "the actions are confirm, revoke, transfer and remove, not " + action);
             };
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | IllegalStateException | RaftException e) {
             String reason = String.valueOf(e.getMessage());
-            throw new InvalidEndpointRequestException(reason, reason, e);
+            throw isInvalid(e) ? new InvalidEndpointRequestException(reason, reason, e) : e;
+        }
+    }
+
+    private static boolean isInvalid(@Nullable Throwable failure) {
+        return failure instanceof IllegalArgumentException
+                || failure instanceof InvalidRequestException
+                || (failure != null && isInvalid(failure.getCause()));
+    }
+
+    private static int version(String target) {
+        try {
+            return Integer.parseInt(target);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("the target of confirm is the number of a version, not " + target, e);
         }
     }
 
@@ -142,12 +175,7 @@ final class ClusterEndpoint {
     }
 
     private Map<String, Object> confirm(int version) throws InterruptedException {
-        try {
-            await(link.confirmVersion(version).thenApply(done -> true), CHANGE_TIMEOUT);
-        } catch (IllegalStateException e) {
-            boolean isRefused = e.getCause() != null && e.getCause().getCause() instanceof InvalidRequestException;
-            throw isRefused ? new IllegalArgumentException(e.getMessage(), e) : e;
-        }
+        await(link.confirmVersion(version).thenApply(done -> true), CHANGE_TIMEOUT);
         return Map.of("applicationVersion", version);
     }
 

@@ -127,6 +127,11 @@ final class ClusterLink implements AutoCloseable {
         return client == null ? Optional.of(coordination.server()) : Optional.empty();
     }
 
+    /** The client of other nodes; empty for a server. */
+    Optional<RaftClient> client() {
+        return Optional.ofNullable(client);
+    }
+
     /** Access to the application's state machine. */
     RaftAccess application() {
         RaftAccess cluster = client == null ? coordination.server().node() : client;

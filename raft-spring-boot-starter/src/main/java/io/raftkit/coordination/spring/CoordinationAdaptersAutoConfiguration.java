@@ -13,7 +13,11 @@ import org.springframework.boot.autoconfigure.condition.SearchStrategy;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
+import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Offers a {@link Coordination} through the interfaces of Spring and of other libraries, as far as they are there. */
@@ -50,13 +54,33 @@ final class CoordinationAdaptersAutoConfiguration {
         }
     }
 
+    /** Spring would inject the other registry for any type argument. As a fallback, this one serves only its own. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(DistributedLock.class)
+    @Import(Integration.class) // first, because the condition below looks for its bean
+    static final class Integration7 {
+        @Bean
+        @Fallback
+        @ConditionalOnSingleCandidate(CoordinationLockRegistry.class)
+        @ConditionalOnMissingBean(value = LockRegistry.class, ignored = CoordinationLockRegistry.class)
+        DistributedLocks raftkitDistributedLocks(CoordinationLockRegistry locks) {
+            return new DistributedLocks(locks);
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Endpoint.class)
     static final class Actuator {
         @Bean
         @ConditionalOnBean(value = ClusterLink.class, search = SearchStrategy.CURRENT)
-        ClusterEndpoint raftkitEndpoint(ClusterLink link) {
-            return new ClusterEndpoint(link);
+        ClusterEndpoint raftkitEndpoint(ClusterLink link, Environment environment) {
+            return new ClusterEndpoint(link, environment);
+        }
+
+        @Bean
+        @ConditionalOnBean(value = ClusterLink.class, search = SearchStrategy.CURRENT)
+        ClusterWebEndpoint raftkitWebEndpoint(ClusterEndpoint endpoint) {
+            return new ClusterWebEndpoint(endpoint);
         }
     }
 }

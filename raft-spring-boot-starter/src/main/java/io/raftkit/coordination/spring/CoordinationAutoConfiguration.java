@@ -6,6 +6,7 @@ import io.raftkit.Session;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
+import io.raftkit.spi.StateMachine;
 import io.raftkit.transport.netty.TlsOptions;
 import io.raftkit.typed.Protocol;
 import io.raftkit.typed.TypedClient;
@@ -23,9 +24,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
@@ -35,6 +36,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.core.env.Environment;
 
 /**
  * Starts a node in this process, or a client of other nodes, unless the application has its own {@link Coordination}.
@@ -64,6 +66,29 @@ public final class CoordinationAutoConfiguration {
         return new FailedStart();
     }
 
+    @Bean
+    static FailureWatch coordinationFailureWatch() {
+        return new FailureWatch();
+    }
+
+    @Bean
+    RunningJobs coordinationRunningJobs(ConfigurableApplicationContext context) {
+        return new RunningJobs(context);
+    }
+
+    /** Also without a cluster in the properties, because the application may have a server of its own. */
+    @Bean
+    @Lazy(false)
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    ApplicationAvailabilityBean applicationAvailability(
+            FailureWatch failures,
+            ObjectProvider<ClusterLink> link,
+            CoordinationProperties given,
+            Environment environment) {
+        boolean isPod = given.statefulSet() != null || CloudPlatform.KUBERNETES.isActive(environment);
+        return new NodeAvailability(failures, link.getIfAvailable(), given.readiness(), isPod);
+    }
+
     @Configuration(proxyBeanMethods = false)
     @Conditional(OnClusterCondition.class)
     @ConditionalOnMissingBean(Coordination.class)
@@ -72,7 +97,7 @@ public final class CoordinationAutoConfiguration {
         @Bean
         @Lazy(false)
         @DependsOn("coordinationShutdownOrder") // which checks the spelling
-        ClusterLink coordinationLink(CoordinationProperties given, ApplicationContext context) {
+        ClusterLink coordinationLink(CoordinationProperties given, ConfigurableApplicationContext context) {
             CoordinationProperties.Tls named = given.inMemory() ? null : given.tls();
             TlsOptions tls = named == null
                     ? null
@@ -87,26 +112,23 @@ public final class CoordinationAutoConfiguration {
                 if (tls != null) {
                     server.tls(tls);
                 }
-                server.listener(NodeAvailability.publishingFailure(context));
                 context.getBeanProvider(RaftServerCustomizer.class)
                         .orderedStream()
                         .forEach(customizer -> customizer.customize(server));
             };
-            return ClusterLink.start(
-                    ReplicatedBean.of(context, given), !given.replicateBean(), complete, given.sessionTimeout());
+            StateMachine own = ReplicatedBean.of(context, given);
+            if (own != null && !(own instanceof ReplicatedBean.Vacancy)) { // Spring records only injected beans
+                for (String name : context.getBeanNamesForType(StateMachine.class)) {
+                    context.getBeanFactory().registerDependentBean(name, "coordinationLink");
+                }
+            }
+            return ClusterLink.start(own, !given.replicateBean(), complete, given.sessionTimeout());
         }
 
         @Bean(destroyMethod = "")
         @Lazy(false)
         Coordination coordination(ClusterLink link) {
             return link.coordination();
-        }
-
-        @Bean
-        @Lazy(false)
-        @ConditionalOnMissingBean(ApplicationAvailability.class)
-        ApplicationAvailabilityBean applicationAvailability(ClusterLink link, CoordinationProperties given) {
-            return new NodeAvailability(link, given.readiness());
         }
 
         @Bean

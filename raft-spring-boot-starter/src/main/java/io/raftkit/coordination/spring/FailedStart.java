@@ -45,7 +45,7 @@ final class FailedStart implements DestructionAwareBeanPostProcessor, PriorityOr
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof Coordination coordination && isSingleton(name)) {
+        if (bean instanceof Coordination coordination && isSingleton(context(), name)) {
             running.add(coordination);
         }
         return bean;
@@ -53,15 +53,15 @@ final class FailedStart implements DestructionAwareBeanPostProcessor, PriorityOr
 
     @Override
     public void postProcessBeforeDestruction(Object bean, String name) {
-        if (!running.isEmpty() && !context().isClosed() && isSingleton(name) && destroysAllBeans()) {
+        if (!running.isEmpty() && !context().isClosed() && isSingleton(context(), name) && destroysAllBeans()) {
             for (Coordination next = running.poll(); next != null; next = running.poll()) {
                 next.closeCandidacies();
             }
         }
     }
 
-    private boolean isSingleton(String name) {
-        ConfigurableListableBeanFactory beans = context().getBeanFactory();
+    static boolean isSingleton(ConfigurableApplicationContext context, String name) {
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
         return beans.containsBeanDefinition(name)
                 && beans.getBeanDefinition(name).isSingleton();
     }

@@ -4,7 +4,6 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Suffrage;
 import io.raftkit.server.RaftServer;
-import io.raftkit.spi.NodeListener;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +14,6 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
-import org.springframework.context.ApplicationEventPublisher;
 
 /**
  * The liveness and readiness of the application, lowered by those of its node. They are computed when asked for: events
@@ -27,33 +25,28 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
     /** An instance that has served stays ready through an election, but not if its members cannot hold one. */
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(30);
 
+    private final FailureWatch failures;
     private final @Nullable RaftServer server;
     private final boolean lowersReadiness;
+    private final boolean isPod;
     private final AtomicBoolean hasExplained = new AtomicBoolean();
     private volatile boolean hasBeenReady;
 
-    NodeAvailability(ClusterLink link, boolean lowersReadiness) {
-        this.server = link.server().orElse(null);
+    NodeAvailability(FailureWatch failures, @Nullable ClusterLink link, boolean lowersReadiness, boolean isPod) {
+        this.failures = failures;
+        this.server = link == null ? null : link.server().orElse(null);
         this.lowersReadiness = lowersReadiness;
-    }
-
-    /** Tells the listeners of the application too. They may close the context, so not on a thread of the node. */
-    static NodeListener publishingFailure(ApplicationEventPublisher events) {
-        return new NodeListener() {
-            @Override
-            public void failed(Throwable cause) {
-                new Thread(() -> AvailabilityChangeEvent.publish(events, cause, LivenessState.BROKEN), "raftkit-failed")
-                        .start();
-            }
-        };
+        this.isPod = isPod;
     }
 
     @Override
     public <S extends AvailabilityState> @Nullable AvailabilityChangeEvent<S> getLastChangeEvent(Class<S> type) {
-        if (server != null
-                && type == LivenessState.class
-                && server.node().failure().isPresent()) {
-            return new AvailabilityChangeEvent<>(server, type.cast(LivenessState.BROKEN));
+        Throwable failure = failures.failure().orElse(null);
+        if (failure != null && type == LivenessState.class) {
+            return new AvailabilityChangeEvent<>(failure, type.cast(LivenessState.BROKEN));
+        }
+        if (failure != null && type == ReadinessState.class && lowersReadiness) {
+            return new AvailabilityChangeEvent<>(failure, type.cast(ReadinessState.REFUSING_TRAFFIC));
         }
         if (server != null && type == ReadinessState.class && lowersReadiness && !isReady(server)) {
             if (!hasExplained.getAndSet(true)) {
@@ -68,7 +61,8 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
 
     /** A rolling restart must not go on to the next instance before this one has its vote again. */
     private boolean isReady(RaftServer server) {
-        if (server.waitsForOthers()) {
+        // Kubernetes replaces a lost pod only while the pods before it are ready.
+        if ((isPod || !hasBeenReady) && server.waitsForOthers()) {
             return true;
         }
         NodeHealth health = server.node().health();

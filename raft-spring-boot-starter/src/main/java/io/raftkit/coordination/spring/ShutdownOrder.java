@@ -2,7 +2,10 @@ package io.raftkit.coordination.spring;
 
 import io.raftkit.coordination.Coordination;
 import io.raftkit.typed.TypedClient;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
@@ -43,15 +46,34 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Or
         ConfigurableListableBeanFactory beans = context.getBeanFactory();
         for (Class<?> type : USED_BY_JOBS) {
             for (String name : beans.getBeanNamesForType(type, false, false)) {
+                Set<String> needed = new HashSet<>();
+                addDependencies(name, needed);
                 for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
-                    beans.registerDependentBean(name, executor);
+                    if (!needed.contains(executor)) { // it would take the state machine with it, before the node
+                        beans.registerDependentBean(name, executor);
+                    }
                 }
             }
         }
-        for (String name : beans.getBeanNamesForType(Coordination.class, false, false)) {
-            if (beans.getSingleton(name) instanceof Coordination coordination) {
-                coordination.closeCandidacies();
+        coordinations(beans).forEach(Coordination::closeCandidacies);
+    }
+
+    private void addDependencies(String name, Set<String> found) {
+        for (String dependency : context.getBeanFactory().getDependenciesForBean(name)) {
+            if (found.add(dependency)) {
+                addDependencies(dependency, found);
             }
         }
+    }
+
+    /** The beans that exist already. */
+    static List<Coordination> coordinations(ConfigurableListableBeanFactory beans) {
+        List<Coordination> all = new ArrayList<>();
+        for (String name : beans.getBeanNamesForType(Coordination.class, false, false)) {
+            if (beans.getSingleton(name) instanceof Coordination coordination) {
+                all.add(coordination);
+            }
+        }
+        return all;
     }
 }

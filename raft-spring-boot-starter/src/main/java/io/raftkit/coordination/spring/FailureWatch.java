@@ -1,0 +1,128 @@
+package io.raftkit.coordination.spring;
+
+import io.raftkit.RaftHost;
+import io.raftkit.RaftNode;
+import io.raftkit.client.RaftClient;
+import io.raftkit.coordination.Coordination;
+import io.raftkit.error.NodeStoppedException;
+import io.raftkit.server.RaftServer;
+import io.raftkit.spi.SessionLink;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationContextAware;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * Finds the beans that only a restart of the application mends, the starter's and the application's own: servers, nodes
+ * and hosts that have failed, and clients whose cluster has ended. It publishes the first as broken liveness.
+ */
+final class FailureWatch implements DestructionAwareBeanPostProcessor, ApplicationContextAware, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FailureWatch.class);
+
+    /** A server that is built takes no further listener, so it is polled. */
+    private static final long POLL_MILLIS = 500;
+
+    private final Map<String, Supplier<Optional<Throwable>>> watched = new ConcurrentHashMap<>();
+    private final AtomicBoolean isPolling = new AtomicBoolean();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private @Nullable ConfigurableApplicationContext context;
+
+    /** Not injected, as in {@link FailedStart}. */
+    @Override
+    public void setApplicationContext(ApplicationContext given) {
+        context = (ConfigurableApplicationContext) given;
+    }
+
+    private ConfigurableApplicationContext context() {
+        return Objects.requireNonNull(context);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Supplier<Optional<Throwable>> failure = FailedStart.isSingleton(context(), name) ? failureOf(bean) : null;
+        if (failure != null) {
+            watched.put(name, failure);
+            if (!isPolling.getAndSet(true)) {
+                Thread thread = new Thread(this::poll, "raftkit-liveness");
+                thread.setDaemon(true);
+                thread.start();
+            }
+        }
+        return bean;
+    }
+
+    @Override
+    public void postProcessBeforeDestruction(Object bean, String name) {
+        watched.remove(name);
+    }
+
+    private static @Nullable Supplier<Optional<Throwable>> failureOf(Object bean) {
+        if (bean instanceof RaftServer server) {
+            return server::failure;
+        } else if (bean instanceof RaftNode node) {
+            return node::failure;
+        } else if (bean instanceof RaftHost host) {
+            return host::failure;
+        } else if (bean instanceof RaftClient client) {
+            return endOf(client);
+        } else if (bean instanceof ClusterLink link) {
+            return link.client().map(FailureWatch::endOf).orElse(null);
+        }
+        try {
+            return bean instanceof Coordination coordination ? coordination.server()::failure : null;
+        } catch (IllegalStateException hasNoServer) {
+            return null;
+        }
+    }
+
+    /** A client closes itself on its own thread. One that the application closes has not failed. */
+    private static Supplier<Optional<Throwable>> endOf(RaftClient client) {
+        AtomicReference<Optional<Throwable>> end = new AtomicReference<>(Optional.empty());
+        SessionLink link = client.sessions();
+        link.onClose(() -> {
+            if (link.isOwnThread()) {
+                end.set(Optional.of(new NodeStoppedException(
+                        "the cluster of this client has ended: its servers were recovered, restored or emptied")));
+            }
+        });
+        return () -> Objects.requireNonNull(end.get());
+    }
+
+    Optional<Throwable> failure() {
+        return watched.values().stream().flatMap(each -> each.get().stream()).findFirst();
+    }
+
+    private void poll() {
+        try {
+            Optional<Throwable> failure = Optional.empty();
+            while (failure.isEmpty() && !closed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                failure = failure();
+            }
+            failure.ifPresent(cause -> {
+                LOG.error("the application is no longer live, and needs a restart: {}", cause.getMessage());
+                AvailabilityChangeEvent.publish(context(), cause, LivenessState.BROKEN);
+            });
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}
