@@ -58,6 +58,7 @@ final class HostSteps extends LocalHost {
                         health.reason(),
                         status.configuration().clusterId())
                 .withFirstMembers(firstMembers(group))
+                .asSpare(replica.node().monitor().isSpareIn(status.configuration()))
                 .withLastTerm(replica.node().monitor().lastTerm());
     }
 

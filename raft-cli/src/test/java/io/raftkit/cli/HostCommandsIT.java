@@ -154,6 +154,20 @@ class HostCommandsIT {
                 Session.open(node).join().propose(Bytes.utf8("1")).join());
     }
 
+    @Test
+    void hostJoinsAsASpareAndReplacesARunningVoterOnRequest() throws IOException {
+        way = "--client";
+        settings = Map.of("keepVoters", "2");
+        startWithHttpOnlyAtN1();
+        create("g", 1, 2);
+        add(1, "g");
+
+        assertThat(succeeds(run("group", "join", "g", "n3"))).contains("host n3 is a spare in group g");
+        succeeds(run("member", "replace", "n2", "n3", endpoint(3).address(), "--group", "g"));
+
+        assertThat(succeeds(run("member", "list", "--group", "g"))).doesNotContain("n2", "learner");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"--server", "--client"})
     void heldVersionIsConfirmedInTheGroupsWhoseMembersAllRunIt(String option) {

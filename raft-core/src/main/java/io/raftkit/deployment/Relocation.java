@@ -88,6 +88,10 @@ final class Relocation {
                         || configuration.isOf(host, replica.incarnation()));
     }
 
+    boolean awaitsVote(NodeId host) {
+        return isLearner(host) && !group.hasSpareOn(host);
+    }
+
     boolean isLearner(NodeId host) {
         return configuration.member(host).map(Member::suffrage).orElse(null) == Suffrage.LEARNER;
     }

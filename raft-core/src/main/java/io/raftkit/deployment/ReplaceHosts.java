@@ -65,6 +65,6 @@ public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements G
     }
 
     private boolean isGone(Relocation group, NodeId host) {
-        return group.isMember(host) && (!targets.contains(host) || !group.holdsMember(host) || group.isLearner(host));
+        return group.isMember(host) && (!targets.contains(host) || !group.holdsMember(host) || group.awaitsVote(host));
     }
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster {@link ClusterId#NONE} if it has not joined one yet, or the host cannot tell
  * @param firstMembers those with which it waits to begin a new group; otherwise none
  * @param lastTerm the term of its last entry; 0 if it does not run
+ * @param isSpare whether it is a learner that gets no vote for now
  */
 public record ReplicaFacts(
         GroupId group,
@@ -27,7 +28,8 @@ public record ReplicaFacts(
         String problem,
         ClusterId cluster,
         List<Endpoint> firstMembers,
-        long lastTerm) {
+        long lastTerm,
+        boolean isSpare) {
     /** With this, the facts of 10,000 failed replicas fit into a frame. */
     private static final int MAX_PROBLEM_CHARACTERS = 400;
 
@@ -37,7 +39,7 @@ public record ReplicaFacts(
 
     public ReplicaFacts(
             GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
-        this(group, incarnation, status, problem, cluster, List.of(), 0);
+        this(group, incarnation, status, problem, cluster, List.of(), 0, false);
     }
 
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
@@ -50,14 +52,18 @@ public record ReplicaFacts(
     }
 
     public ReplicaFacts withLastTerm(long term) {
-        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, term);
+        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, term, isSpare);
+    }
+
+    public ReplicaFacts asSpare(boolean value) {
+        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, lastTerm, value);
     }
 
     /** Keeps the members only while the group has not begun. */
     public ReplicaFacts withFirstMembers(List<Endpoint> first) {
         return status == null || !members().isEmpty()
                 ? this
-                : new ReplicaFacts(group, incarnation, status, problem, cluster, first, lastTerm);
+                : new ReplicaFacts(group, incarnation, status, problem, cluster, first, lastTerm, isSpare);
     }
 
     /** The sorted members that it knows; none if it does not run. */

@@ -72,4 +72,10 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
     private Stream<NodeStatus> statuses() {
         return replicas.values().stream().map(ReplicaFacts::status).filter(Objects::nonNull);
     }
+
+    /** Whether the host's replica is a spare that works, so that no command should wait for its vote. */
+    public boolean hasSpareOn(NodeId host) {
+        ReplicaFacts replica = replicas.get(host);
+        return replica != null && replica.isSpare() && replica.problem().isEmpty();
+    }
 }

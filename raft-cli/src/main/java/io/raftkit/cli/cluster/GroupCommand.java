@@ -124,7 +124,7 @@ public final class GroupCommand {
 
     @Command(
             name = "join",
-            description = "Creates a replica of a group on one more host, and waits until it votes.",
+            description = "Creates a replica of a group on one more host, and waits until it votes or is a spare.",
             footer = {"", "Example: raftkit group join orders-7 n4"})
     int join(
             @Mixin ServerOptions on,
@@ -144,9 +144,9 @@ public final class GroupCommand {
             if (isMember) {
                 Joining.awaitReplicas(hosts, List.of(name), host, on::progress);
             }
-            Joining.await(hosts, name, known.get(0), List.of(host), on::progress);
+            boolean votes = Joining.await(hosts, name, known.get(0), List.of(host), on::progress);
+            on.done("host " + host + (votes ? " votes" : " is a spare") + " in group " + name);
         }
-        on.done("host " + host + " votes in group " + name);
         return 0;
     }
 
@@ -233,7 +233,8 @@ public final class GroupCommand {
         Deployment after = Joining.awaitReplicas(
                 hosts, groups.stream().map(SurveyedGroup::name).toList(), host, on::progress);
         for (Map.Entry<GroupId, NodeId> each : voting.entrySet()) {
-            if (!isKnownVoter(after.group(each.getKey(), host), host)) {
+            SurveyedGroup group = after.group(each.getKey(), host);
+            if (!isKnownVoter(group, host) && !group.hasSpareOn(host)) {
                 Joining.await(hosts, each.getKey(), each.getValue(), List.of(host), on::progress);
             }
         }

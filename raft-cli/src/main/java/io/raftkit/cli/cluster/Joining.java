@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 public final class Joining {
     private static final int POLL_MILLIS = 100;
     private static final int POLLS_PER_LINE = 50;
+    private static final int POLLS_PER_SURVEY = 20;
     private static final int REPORT_MILLIS = 1_000;
     private static final int REPORTS_PER_LINE = 5;
     private static final Duration LIMIT = Duration.ofHours(1);
@@ -53,8 +54,8 @@ public final class Joining {
         }
     }
 
-    /** Returns when {@code member} knows all these hosts as voters. */
-    public static void await(
+    /** Returns when {@code member} knows all these hosts as voters, with true, or the others are spares. */
+    public static boolean await(
             HostsAccess hosts, GroupId group, NodeId member, List<NodeId> joining, Consumer<String> progress)
             throws IOException, InterruptedException {
         long begun = System.nanoTime();
@@ -62,7 +63,14 @@ public final class Joining {
             List<NodeId> left = new ArrayList<>(joining);
             left.removeAll(hosts.voters(group, member));
             if (left.isEmpty()) {
-                return;
+                return true;
+            }
+            if (polls % POLLS_PER_SURVEY == 0
+                    && new Deployment(hosts.survey())
+                            .find(group)
+                            .filter(found -> left.stream().allMatch(found::hasSpareOn))
+                            .isPresent()) {
+                return false;
             }
             String state = "group " + group + " waits for " + Deployment.names(left) + " to be admitted and catch up";
             if (System.nanoTime() - begun >= LIMIT.toNanos()) {

@@ -202,7 +202,7 @@ final class Replacement {
     /** Whether a server has answered and has a log, or cannot be asked but is connected to one that has answered. */
     private static boolean runs(NodeId id, Map<String, ServerView> servers) {
         ServerView own = servers.get(id.value());
-        return own != null && own.details() != null
+        return (own != null && own.details() != null)
                 ? !"newcomer".equals(own.role())
                         && !"stopped".equals(own.details().cause())
                 : servers.values().stream().anyMatch(other -> other.connected().contains(id.value()));

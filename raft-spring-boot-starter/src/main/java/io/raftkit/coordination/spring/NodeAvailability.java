@@ -69,7 +69,7 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
         NodeStatus status = server.node().status();
         boolean isCatchingUp = status.configuration().member(status.id()).stream()
                 .anyMatch(self -> self.suffrage() == Suffrage.LEARNER);
-        if (health.isReady() && !isCatchingUp) {
+        if (health.isReady() && (!isCatchingUp || server.node().isSpare())) {
             hasBeenReady = true;
             return true;
         }
