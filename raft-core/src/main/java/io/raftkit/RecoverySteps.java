@@ -153,8 +153,8 @@ final class RecoverySteps {
     /** A snapshot carries the state, whichever store has that. If it fails, an earlier one and the log may do. */
     CompletableFuture<Void> setAside(Step.SetAside step) {
         return replicas.running(step.group())
-                .filter(replica -> isOf(step.cluster(), replica)
-                        && replica.node().monitor().status().lastApplied() > 0)
+                .filter(replica ->
+                        isOf(step.cluster(), replica) && replica.status().lastApplied() > 0)
                 .map(replica -> replica.node().requests().snapshot().handle((taken, failure) -> step))
                 .orElseGet(() -> CompletableFuture.completedFuture(step))
                 .thenAcceptAsync(this::setAsideNow, loop::executeApart);
@@ -203,7 +203,7 @@ final class RecoverySteps {
     }
 
     private static Configuration configuration(Replica replica) {
-        return replica.node().monitor().status().configuration();
+        return replica.status().configuration();
     }
 
     /** Lets {@link Survivor} wait for no write. The host's disk loop completes those, in virtual time on this thread. */

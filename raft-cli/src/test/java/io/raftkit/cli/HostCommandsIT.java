@@ -4,15 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.client.BackupSource;
+import io.raftkit.client.HostJob;
+import io.raftkit.client.RaftClient;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.server.Backups;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.testkit.contract.LoopbackPorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -266,7 +273,7 @@ class HostCommandsIT {
         assertThat(fails(run("group", "restore", all))).contains("nothing was changed", "group a exists");
         succeeds(run("group", "remove", "a", "--yes"));
         succeeds(run("group", "restore", all, "--group", "a", "--members", "n1")); // as if it was interrupted
-        assertThat(fails(run("group", "restore", all, "--missing"))).contains("a exists without n2");
+        assertThat(succeeds(run("group", "restore", all, "--missing"))).contains("group a: add n2");
         succeeds(run("group", "remove", "a", "--yes"));
         assertThat(succeeds(run("group", "restore", all, "--missing"))).contains("a is restored on n1, n2; 2 existed");
         succeeds(run("group", "restore", directory.resolve("b--client"), "--group", "copy", "--members", "n3,n1"));
@@ -276,6 +283,44 @@ class HostCommandsIT {
         way = "--client";
         succeeds(run("group", "restore", directory.resolve("b--server"), "--group", "again", "--members", "n2,n1"));
         assertThat(add(1, "again")).isEqualTo(3);
+    }
+
+    @Test
+    void groupsOfALostHostAreRecoveredOrRestoredElsewhere() throws IOException {
+        start(1, 2, 3);
+        create("half", 1, 2);
+        create("only", 2);
+        create("whole", 1, 3);
+        assertThat(add(1, "half") + add(2, "only") + add(3, "whole")).isEqualTo(3);
+        await("3 groups, none with trouble", "status");
+        Path all = directory.resolve("all");
+        succeeds(run("backup", all, "--all-groups"));
+        assertThat(fails(run("group", "recover", "--lost", "n2", "--yes"))).contains("not lost: n2");
+        server(2).close();
+
+        assertThat(fails(run("group", "recover", "--lost", "n2"))).contains("group half: gives up", "add --yes");
+        succeeds(run("group", "recover", "--lost", "n2", "--yes"));
+        assertThat(add(3, "half")).isEqualTo(2);
+
+        assertThat(fails(run("group", "restore", all, "--without", "n2"))).contains("group half exists");
+        assertThat(fails(run("group", "restore", all, "--missing"))).contains("n2 has not answered");
+        assertThat(succeeds(run("group", "restore", all, "--missing", "--without", "n2", "--replicas", 2, "--plan")))
+                .contains("group only: restore on n1, n3");
+        Map<GroupId, BackupSource> backups = Backups.groupsIn(all);
+        backups.keySet().retainAll(List.of(GroupId.of("only")));
+        try (RaftClient client = RaftClient.connect("n1=" + clients.get(0))) {
+            HostJob job = client.hosts().restoreGroups(backups, 2).without(List.of(NodeId.of("n2")));
+            for (int count = 2; count <= 3; count++) {
+                job.run(line -> {}).join();
+                assertThat(add(3, "only")).isEqualTo(count);
+            }
+        }
+
+        start(2);
+        succeeds(run("host", "clean", "n2"));
+        assertThat(data(2).resolve("set-aside").toFile().list()).hasSize(2);
+        Files.delete(all.resolve("only.raft"));
+        assertThat(fails(run("group", "restore", all, "--missing"))).contains("only.raft is missing");
     }
 
     @Test

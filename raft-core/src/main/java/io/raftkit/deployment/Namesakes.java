@@ -61,8 +61,8 @@ record Namesakes(GroupId name, List<SurveyedGroup> all) {
         NodeId leader = group.leader().orElse(null);
         if (current().size() > 1) {
             blockAsAmbiguous(plan);
-        } else if (leader == null || group.configuration().isJoint()) {
-            plan.await(name, leader == null ? "a leader" : "the end of a change of its members");
+        } else if (leader == null || !group.isSettled()) {
+            plan.await(name, leader == null ? "it has no leader" : "its leader or members are changing");
         } else {
             all.stream().filter(group::supersedes).forEach(old -> setAside(old, plan));
             for (Endpoint host : further) {

@@ -7,7 +7,6 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Suffrage;
 import java.util.Collection;
 import java.util.List;
@@ -92,18 +91,8 @@ final class Relocation {
         return configuration.member(host).map(Member::suffrage).orElse(null) == Suffrage.LEARNER;
     }
 
-    /** Whether a leader of the latest term has committed the configuration, and that is not joint. */
     boolean isSettled() {
-        NodeStatus leader = group.leader()
-                .map(group.replicas()::get)
-                .map(ReplicaFacts::status)
-                .orElse(null);
-        return leader != null
-                && !configuration.isJoint()
-                && leader.commitIndex() >= leader.configurationIndex()
-                && group.replicas().values().stream()
-                        .map(ReplicaFacts::status)
-                        .noneMatch(each -> each != null && isMember(each.id()) && each.term() > leader.term());
+        return group.isSettled();
     }
 
     /** Whether the members can be changed now. If not, the plan says why. */

@@ -37,6 +37,20 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
                 .orElseGet(() -> new Configuration(cluster, List.of()));
     }
 
+    /** Whether a leader of the latest term has committed the configuration, and that is not joint. */
+    boolean isSettled() {
+        Configuration configuration = configuration();
+        NodeStatus leader =
+                leader().map(replicas::get).map(ReplicaFacts::status).orElse(null);
+        return leader != null
+                && !configuration.isJoint()
+                && leader.commitIndex() >= leader.configurationIndex()
+                && replicas.values().stream()
+                        .map(ReplicaFacts::status)
+                        .noneMatch(each ->
+                                each != null && configuration.concerns(each.id()) && each.term() > leader.term());
+    }
+
     /** Whether this group was recovered or restored from the other. False both ways if the ids do not prove it. */
     public boolean supersedes(SurveyedGroup other) {
         return name.equals(other.name) && Lineage.supersedes(cluster, other.cluster);

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /** The stores of a replica whose node is closed, and cannot be started meanwhile. */
 public final class ClosedReplica {
     private static final Logger LOG = LoggerFactory.getLogger(ClosedReplica.class);
-    private static final int BATCH_BYTES = 1 << 20;
+    private static final int BATCH_BYTES = 4 << 20;
 
     private final HostSettings settings;
     private final HostPorts ports;
@@ -123,7 +123,7 @@ public final class ClosedReplica {
                 CompletableFuture.anyOf(write.toCompletableFuture(), full).join();
         LogStore.Context context = new LogStore.Context(group, settings.id(), disk);
         RecoveredLog found = log.recover(context);
-        try (SharedLog shared = target.log()) {
+        try (SharedLog shared = target.logForCopy()) {
             Incarnation ofLog = shared.recover(
                     new SharedLog.Context(settings.deployment(), settings.id(), disk, listener, settings.newRandom()));
             target.adopt(settings, ofLog, Map.of());

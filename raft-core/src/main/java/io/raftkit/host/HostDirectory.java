@@ -70,6 +70,10 @@ public final class HostDirectory implements RiskSource {
         return provider(SharedLogProvider.class, "raft-storage-mapdb", "log").open(root.resolve("log"));
     }
 
+    SharedLog logForCopy() {
+        return provider(SharedLogProvider.class, "raft-storage-mapdb", "log").openForCopy(root.resolve("log"));
+    }
+
     /** The snapshot stores of the module that provides them. */
     public BiFunction<GroupId, Incarnation, SnapshotStore> snapshotStores() {
         SnapshotStoreProvider provider = provider(SnapshotStoreProvider.class, "raft-snapshot", "snapshots");

@@ -6,4 +6,9 @@ import java.nio.file.Path;
 public interface SharedLogProvider {
     /** A log in this directory, which may not exist yet. */
     SharedLog open(Path directory);
+
+    /** A log that reserves little space, for the copy of a replica that is set aside. {@link #open} must read it. */
+    default SharedLog openForCopy(Path directory) {
+        return open(directory);
+    }
 }
