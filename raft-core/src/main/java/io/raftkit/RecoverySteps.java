@@ -87,7 +87,8 @@ final class RecoverySteps {
         if (!replica.plan().isOfSetup()) {
             throw refusal(
                     step,
-                    "groups(..) sets up no state machine with which to start it again. Stop the host, and use 'raftkit recover --group'");
+                    "groups(..) sets up no state machine with which to start it again."
+                            + " Stop the host, and use 'raftkit recover --group'");
         }
         AtomicReference<@Nullable GroupPlan> next = new AtomicReference<>();
         try {
@@ -126,8 +127,8 @@ final class RecoverySteps {
             if (damage.isPresent()) {
                 throw refusal(
                         step,
-                        damage.get()
-                                + ". Remove this replica to use another survivor or a backup, or stop the host and use 'raftkit recover --accept-damage'");
+                        damage.get() + ". Remove this replica to use another survivor or a backup, or stop the host"
+                                + " and use 'raftkit recover --accept-damage'");
             }
             survivor.beginNewCluster(settings.self().address(), settings.newRandom());
         }
@@ -206,7 +207,7 @@ final class RecoverySteps {
         return replica.status().configuration();
     }
 
-    /** Lets {@link Survivor} wait for no write. The host's disk loop completes those, in virtual time on this thread. */
+    /** Lets {@link Survivor} wait for no write: in virtual time, the host's disk loop runs on the same thread. */
     private static final class DurableAtClose implements LogStore {
         private final LogStore log;
         private final List<CompletableFuture<Void>> writes = new ArrayList<>();

@@ -91,7 +91,8 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
         } else {
             plan.block(
                     group.name(),
-                    "the best survivor is no member, and may be far behind: remove and restore the group, or stop that host and use 'raftkit recover --group'");
+                    "the best survivor is no member, and may be far behind: remove and restore the group,"
+                            + " or stop that host and use 'raftkit recover --group'");
         }
     }
 
