@@ -32,7 +32,8 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
 
     @Override
     public void check(Survey survey) {
-        List<NodeId> alive = lost.stream().filter(survey.hosts()::containsKey).toList();
+        List<NodeId> alive =
+                lost.stream().filter(id -> survey.hosts().containsKey(id)).toList();
         if (!alive.isEmpty()) {
             throw new InvalidRequestException("these hosts answer, so they are not lost: " + Plan.names(alive)
                     + ". If one has lost its disk, stop it during the recovery");

@@ -183,7 +183,8 @@ public record RestoreGroups(
             return members;
         }
         List<NodeId> former = formerVoters(name);
-        boolean areThere = former.stream().map(survey.hosts()::get).allMatch(host -> host != null && !host.isDrained());
+        boolean areThere =
+                former.stream().map(id -> survey.hosts().get(id)).allMatch(host -> host != null && !host.isDrained());
         return areThere ? former : List.of();
     }
 

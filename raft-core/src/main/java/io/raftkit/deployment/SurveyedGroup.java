@@ -41,7 +41,7 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
     boolean isSettled() {
         Configuration configuration = configuration();
         NodeStatus leader =
-                leader().map(replicas::get).map(ReplicaFacts::status).orElse(null);
+                leader().map(id -> replicas.get(id)).map(ReplicaFacts::status).orElse(null);
         return leader != null
                 && !configuration.isJoint()
                 && leader.commitIndex() >= leader.configurationIndex()

@@ -43,7 +43,7 @@ class RecoveryStepsIT {
     private static final MapDbOptions SMALL = MapDbOptions.defaults().withSegmentBytes(64 << 10);
     private static final List<Endpoint> MEMBERS = List.of(Endpoint.parse("n1=n1:7000"), Endpoint.parse("n2=n2:7000"));
 
-    private enum Kind {
+    enum Kind {
         HEAP,
         MAPDB,
         ROCKSDB,
