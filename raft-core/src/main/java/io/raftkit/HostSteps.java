@@ -8,6 +8,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.host.FirstMembers;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
+import io.raftkit.host.placement.Placement;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
@@ -22,10 +23,12 @@ final class HostSteps extends LocalHost {
     private final RaftHost host;
 
     private final Replicas replicas;
+    private final Placement placement;
     private final RecoverySteps recovery;
 
-    HostSteps(RaftHost host, Replicas replicas, RecoverySteps recovery) {
+    HostSteps(RaftHost host, Replicas replicas, Placement placement, RecoverySteps recovery) {
         this.recovery = recovery;
+        this.placement = placement;
         this.replicas = replicas;
         this.host = host;
     }
@@ -33,7 +36,7 @@ final class HostSteps extends LocalHost {
     @Override
     public HostFacts facts() {
         List<ReplicaFacts> all = host.stored().stream().map(this::facts).toList();
-        return new HostFacts(host.endpoint(), host.zone(), false, Integer.MAX_VALUE, all);
+        return new HostFacts(host.endpoint(), host.zone(), placement.isDrained(), placement.room(), all);
     }
 
     private ReplicaFacts facts(GroupId group) {
@@ -82,6 +85,19 @@ final class HostSteps extends LocalHost {
         if (step instanceof Step.Create create) {
             return CompletableFuture.runAsync(() -> create(create), Runnable::run);
         }
+        if (step instanceof Step.Move move) {
+            return placement.run(move);
+        }
+        if (step instanceof Step.Add add) {
+            return placement.run(add);
+        }
+        if (step instanceof Step.Discard discard) {
+            return placement.run(discard);
+        }
+        if (step instanceof Step.MarkDrained mark) {
+            return placement.run(mark);
+        }
+
         return CompletableFuture.failedFuture(new InvalidRequestException(host.id() + " cannot run " + step));
     }
 

@@ -87,7 +87,8 @@ final class RecoverySteps {
         if (!replica.plan().isOfSetup()) {
             throw refusal(
                     step,
-                    "groups(..) sets up no state machine with which to start it again. Stop the host, and use 'raftkit recover --group'");
+                    "groups(..) sets up no state machine with which to start it again."
+                            + " Stop the host, and use 'raftkit recover --group'");
         }
         AtomicReference<@Nullable GroupPlan> next = new AtomicReference<>();
         try {
@@ -126,8 +127,8 @@ final class RecoverySteps {
             if (damage.isPresent()) {
                 throw refusal(
                         step,
-                        damage.get()
-                                + ". Remove this replica to use another survivor or a backup, or stop the host and use 'raftkit recover --accept-damage'");
+                        damage.get() + ". Remove this replica to use another survivor or a backup, or stop the host"
+                                + " and use 'raftkit recover --accept-damage'");
             }
             survivor.beginNewCluster(settings.self().address(), settings.newRandom());
         }
@@ -153,8 +154,8 @@ final class RecoverySteps {
     /** A snapshot carries the state, whichever store has that. If it fails, an earlier one and the log may do. */
     CompletableFuture<Void> setAside(Step.SetAside step) {
         return replicas.running(step.group())
-                .filter(replica -> isOf(step.cluster(), replica)
-                        && replica.node().monitor().status().lastApplied() > 0)
+                .filter(replica ->
+                        isOf(step.cluster(), replica) && replica.status().lastApplied() > 0)
                 .map(replica -> replica.node().requests().snapshot().handle((taken, failure) -> step))
                 .orElseGet(() -> CompletableFuture.completedFuture(step))
                 .thenAcceptAsync(this::setAsideNow, loop::executeApart);
@@ -203,10 +204,10 @@ final class RecoverySteps {
     }
 
     private static Configuration configuration(Replica replica) {
-        return replica.node().monitor().status().configuration();
+        return replica.status().configuration();
     }
 
-    /** Lets {@link Survivor} wait for no write. The host's disk loop completes those, in virtual time on this thread. */
+    /** Lets {@link Survivor} wait for no write: in virtual time, the host's disk loop runs on the same thread. */
     private static final class DurableAtClose implements LogStore {
         private final LogStore log;
         private final List<CompletableFuture<Void>> writes = new ArrayList<>();
