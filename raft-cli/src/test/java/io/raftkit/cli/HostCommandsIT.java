@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.cli.cluster.HostsAccess;
+import io.raftkit.cli.cluster.ServerOptions;
+import io.raftkit.deployment.Step;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -23,6 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** The commands for hosts of groups, over HTTP and over the client port. Each is given only the first host. */
 @Tag("full")
@@ -48,6 +53,7 @@ class HostCommandsIT {
     private final List<String> http = addresses().toList();
     private final List<String> clients = addresses().toList();
     private final Map<Integer, RaftServer> servers = new TreeMap<>();
+    private volatile Supplier<Counter> machines = Counter::new;
     private String way = "--server";
     private Map<String, String> settings = Map.of();
 
@@ -76,7 +82,7 @@ class HostCommandsIT {
                     builder.id("n" + number)
                             .directory(data(number))
                             .set("segmentBytes", "256KiB")
-                            .groups(group -> group.stateMachine(new Counter()))
+                            .groups(group -> group.stateMachine(machines.get()))
                             .start());
         }
     }
@@ -366,6 +372,7 @@ class HostCommandsIT {
                 .contains("1 of 2", "use --client");
 
         server(3).close();
+        assertThat(fails(run("group", "remove", "near", "--yes"))).contains("nothing was changed", "--without n3");
         for (String option : List.of("--server", "--client")) {
             way = option;
             for (String command : List.of("status --ignore-risks", "group list", "group repair n1")) {
@@ -376,6 +383,7 @@ class HostCommandsIT {
                     .contains("--without n3");
             succeeds(run("backup", directory.resolve("b" + way), "--all-groups", "--without", "n3"));
         }
+        assertThat(fails(run("drain", "n2"))).contains("--without n3");
     }
 
     @Test
@@ -417,6 +425,12 @@ class HostCommandsIT {
                             run("group", "remove", "a", "--yes")))
                     .allSatisfy(tool -> assertThat(fails(tool)).contains("different clusters have the name a", other));
         }
+        server(2).close();
+        machines = () -> {
+            throw new IllegalStateException("no machine");
+        };
+        start(2);
+        assertThat(fails(run("status"))).contains(other);
         succeeds(run("group", "remove", "a", "--host", "n2", "--yes"));
         succeeds(run("status", "--ignore-risks"));
     }
@@ -432,5 +446,30 @@ class HostCommandsIT {
         assertThat(server(2).host().stored()).isEmpty();
         succeeds(run("group", "create", "a", "--members", "n3,n1"));
         assertThat(add(1, "a")).isEqualTo(1);
+    }
+
+    static final class Connection {
+        @CommandLine.Mixin
+        ServerOptions options = new ServerOptions();
+    }
+
+    /** HTTP answers after 8 s, and a server closes idle connections to other client ports after 10 s. */
+    @Test
+    @Tag("soak")
+    void relayedStepMayOutlastItsRequests() throws IOException {
+        startWithHttpOnlyAtN1();
+        machines = () -> new CompletableFuture<Counter>()
+                .completeOnTimeout(new Counter(), 17, TimeUnit.SECONDS)
+                .join();
+
+        try (HostsAccess hosts = CommandLine.populateCommand(new Connection(), "--server", http.get(0))
+                .options
+                .hosts()) {
+            hosts.forJobs()
+                    .run(endpoint(2).id(), new Step.Create(GroupId.of("slow"), List.of(endpoint(2))))
+                    .join();
+        }
+
+        assertThat(add(2, "slow")).isEqualTo(1);
     }
 }

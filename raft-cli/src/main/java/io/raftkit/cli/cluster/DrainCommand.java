@@ -1,5 +1,6 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.deployment.Survey;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.util.List;
@@ -29,6 +30,9 @@ public final class DrainCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions servers = new ServerOptions();
 
+    @Mixin
+    private LostHosts lost = new LostHosts();
+
     @Parameters(paramLabel = "HOST", description = "The id of the host.")
     private @Nullable NodeId host;
 
@@ -47,12 +51,14 @@ public final class DrainCommand implements Callable<Integer> {
                     source,
                     targets,
                     left -> servers.progress(HostsSummary.count(left, "replica") + " left on " + host));
-            int lacking = new Deployment(hosts.survey()).lacking(source).size();
+            Survey survey = hosts.survey();
+            int lacking = new Deployment(survey).lacking(source).size();
             if (lacking > 0) {
                 throw new IOException("host " + host + " has no replicas, but is still a member of "
                         + HostsSummary.count(lacking, "group") + ": run 'raftkit group repair " + host
                         + "', and drain it again");
             }
+            lost.requireComplete(survey, "host " + host + " has no replicas");
         }
         servers.done("host " + host + " has no replicas: it can be stopped now");
         return 0;

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -289,6 +290,7 @@ public final class GroupCommand {
             footer = {"", "Example: raftkit group remove orders-7 --yes"})
     int remove(
             @Mixin ServerOptions on,
+            @Mixin LostHosts lost,
             @Parameters(paramLabel = "NAME", description = NAME) GroupId name,
             @Option(names = "--host", paramLabel = "HOST", description = "Only this host's replica. The members stay.")
                     @Nullable
@@ -304,6 +306,10 @@ public final class GroupCommand {
                 throw new IOException(
                         "nothing was changed, because " + Deployment.names(down) + " would keep the group:"
                                 + " repeat this when all members answer, or remove each other replica with --host");
+            }
+            Optional<String> doubt = lost.doubt(deployment.survey());
+            if (only == null && doubt.isPresent()) {
+                throw new IOException("nothing was changed: " + doubt.get());
             }
             Set<NodeId> all = new TreeSet<>(group.members());
             all.addAll(group.hosts());

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -133,6 +134,9 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException {
+        if (Collections.disjoint(hosts, servers().keySet())) {
+            throw new IOException("none of " + Deployment.names(hosts) + " answers over HTTP: use --client");
+        }
         Set<String> reasons = new LinkedHashSet<>();
         for (NodeId host : hosts) {
             try {

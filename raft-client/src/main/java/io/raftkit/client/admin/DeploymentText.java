@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
 
 /**
  * Steps, facts and surveys as both ports carry them: {@code (MarkDrained (isDrained true))}. A record is a list of the
- * names and values of its components, so these names never change. Facts may have further fields. A step may not,
+ * names and values of its components, so these names never change. Facts may have other fields. A step may not,
  * because each field can be a condition. Malformed text causes an {@link IllegalArgumentException}.
  */
 public final class DeploymentText {
@@ -51,6 +52,23 @@ public final class DeploymentText {
                     Configuration.class,
                     word -> Configuration.decode(
                             Bytes.wrap(Base64.getUrlDecoder().decode(word)))));
+
+    /** The value of a fact that is null, or that the sender's release does not know. */
+    private static final Map<Class<?>, Optional<?>> ABSENT = Map.of(
+            String.class,
+            Optional.of(""),
+            boolean.class,
+            Optional.of(false),
+            int.class,
+            Optional.of(0),
+            long.class,
+            Optional.of(0L),
+            List.class,
+            Optional.of(List.of()),
+            NodeId.class,
+            Optional.empty(),
+            NodeStatus.class,
+            Optional.empty());
 
     private static final ClassValue<List<RecordComponent>> COMPONENTS = new ClassValue<>() {
         @Override
@@ -168,9 +186,9 @@ public final class DeploymentText {
             types[at] = component.getType();
             if (value != null) {
                 values[at] = read(value, component.getGenericType());
-            } else if (Step.class.isAssignableFrom(type)
-                    || (types[at] != NodeStatus.class && types[at] != NodeId.class)) {
-                // Only the status of a replica and its leader may be absent.
+            } else if (!Step.class.isAssignableFrom(type) && ABSENT.containsKey(types[at])) {
+                values[at] = ABSENT.get(types[at]).orElse(null);
+            } else {
                 throw new IllegalArgumentException(type.getSimpleName() + " lacks the field " + component.getName());
             }
         }

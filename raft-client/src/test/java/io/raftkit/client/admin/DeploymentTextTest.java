@@ -60,7 +60,7 @@ class DeploymentTextTest {
     }
 
     @Test
-    void factsKeepTheirNamesAndMayHaveFurtherFields() {
+    void factsKeepTheirNamesAndMayHaveOtherFields() {
         String text = "(endpoint n1=h:1 zone z isDrained false room 1 later (x (y)) replicas ((group a problem ~"
                 + " incarnation 0-0-0-0-2 cluster 0-0-0-0-1))"
                 + " context (version 9 risks () missing () others (n2)))";
