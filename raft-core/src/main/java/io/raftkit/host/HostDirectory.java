@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * log/                        the shared log
+ * drained, moves/             see placement.Marks
  * groups/host                 the host and its deployment; in the second line, the incarnation of its log
  * groups/NAME.removed         see OwnStores
  * groups/NAME-INCARNATION/
@@ -60,9 +61,17 @@ public final class HostDirectory implements RiskSource {
         this.ownerFile = groups.resolve("host");
     }
 
+    public Path root() {
+        return root;
+    }
+
     /** The shared log of the module that provides one. */
     public SharedLog log() {
         return provider(SharedLogProvider.class, "raft-storage-mapdb", "log").open(root.resolve("log"));
+    }
+
+    SharedLog logForCopy() {
+        return provider(SharedLogProvider.class, "raft-storage-mapdb", "log").openForCopy(root.resolve("log"));
     }
 
     /** The snapshot stores of the module that provides them. */
