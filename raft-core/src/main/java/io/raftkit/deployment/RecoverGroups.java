@@ -32,7 +32,8 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
 
     @Override
     public void check(Survey survey) {
-        List<NodeId> alive = lost.stream().filter(survey.hosts()::containsKey).toList();
+        List<NodeId> alive =
+                lost.stream().filter(id -> survey.hosts().containsKey(id)).toList();
         if (!alive.isEmpty()) {
             throw new InvalidRequestException("these hosts answer, so they are not lost: " + Plan.names(alive)
                     + ". If one has lost its disk, stop it during the recovery");
@@ -91,7 +92,8 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
         } else {
             plan.block(
                     group.name(),
-                    "the best survivor is no member, and may be far behind: remove and restore the group, or stop that host and use 'raftkit recover --group'");
+                    "the best survivor is no member, and may be far behind: remove and restore the group,"
+                            + " or stop that host and use 'raftkit recover --group'");
         }
     }
 
