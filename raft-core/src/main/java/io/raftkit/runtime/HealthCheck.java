@@ -52,6 +52,8 @@ final class HealthCheck {
 
     private final OtherClusters otherClusters;
     private final Rollout rollout;
+    private final MemberRisks members;
+    private final Gauges gauges;
 
     @Inject
     HealthCheck(
@@ -66,7 +68,11 @@ final class HealthCheck {
             SnapshotInstaller installer,
             ServiceProbe probe,
             OtherClusters otherClusters,
-            Rollout rollout) {
+            Rollout rollout,
+            MemberRisks members,
+            Gauges gauges) {
+        this.members = members;
+        this.gauges = gauges;
         this.rollout = rollout;
         this.otherClusters = otherClusters;
         this.settings = settings;
@@ -98,6 +104,10 @@ final class HealthCheck {
                 .forEach(description -> problems.add(new Problem(Cause.REPLICAS_DIFFER, false, description)));
         // No cause: a stranger must change no probe, and no decision that depends on the cause.
         otherClusters.risk().ifPresent(risk -> problems.add(new Problem(Cause.NONE, false, risk.description())));
+        if (status.isLeader()) {
+            members.goneHolders(status.configuration(), gauges::followers)
+                    .ifPresent(text -> problems.add(new Problem(Cause.NONE, false, text)));
+        }
         return new NodeHealth(
                 true,
                 stalls.reads().isZero() && problems.stream().noneMatch(Problem::stopsReads),

@@ -16,8 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +106,29 @@ final class MemberRisks {
             }
         }
         return risks;
+    }
+
+    /** Names the members without a vote that are gone, if the application's version waits for them alone. */
+    Optional<String> goneHolders(Configuration configuration, Supplier<List<NodeGauges.Follower>> followers) {
+        Hold present = hold;
+        if (present == null || present.holders().ofApplication().isEmpty()) {
+            return Optional.empty();
+        }
+        Holders holders = present.holders();
+        List<NodeId> gone = followers.get().stream()
+                .filter(each -> !configuration.isVoter(each.id())
+                        && each.silence().compareTo(timeouts(TIMEOUTS_UNTIL_HELD)) >= 0)
+                .map(NodeGauges.Follower::id)
+                .toList();
+        if (!gone.containsAll(holders.ofApplication())) {
+            return Optional.empty();
+        }
+        Duration limit = settings.memberPolicy().removeAfter();
+        return Optional.of("application version " + holders.highest().application() + " waits for the silent members "
+                + holders.ofApplication()
+                + (limit.isZero()
+                        ? ": start or remove them"
+                        : ", which are removed after " + limit.toSeconds() + " s"));
     }
 
     /** A member with {@code newestFeatures} answers like an earlier release, so only silence shows a stuck level. */

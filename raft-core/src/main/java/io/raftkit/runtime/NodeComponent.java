@@ -61,6 +61,8 @@ interface NodeComponent extends StartedNode {
 
     HealthWatch healthWatch();
 
+    Rejoining rejoining();
+
     DamageWatch damageWatch();
 
     VersionCheck versionCheck();

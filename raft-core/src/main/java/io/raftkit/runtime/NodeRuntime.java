@@ -179,6 +179,7 @@ public final class NodeRuntime implements AutoCloseable {
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();
+            wired.rejoining().start(log.incarnation());
             watch(wired, loops);
             node = wired;
             Listening.await(settings, ports, wired.peers());

@@ -36,4 +36,12 @@ public interface Admission {
     default Bytes proof(Member self) {
         return Bytes.EMPTY;
     }
+
+    /**
+     * Whether this server asks to join again after its removal, with the data that it has; by default not. The members
+     * decide by {@link #objection}. Read once, at the start. Groups of a host never ask.
+     */
+    default boolean asksToRejoin() {
+        return false;
+    }
 }

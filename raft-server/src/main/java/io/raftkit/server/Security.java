@@ -119,11 +119,25 @@ final class Security implements RiskSource {
                 return rules().proof(self);
             }
 
+            @Override
+            public boolean asksToRejoin() {
+                return mayRejoin(spec.id()) || rules().asksToRejoin();
+            }
+
             private Admission rules() {
+                Predicate<NodeId> isBarred = id -> isRemoved.test(id) && !mayRejoin(id);
                 return Objects.requireNonNullElseGet(
-                        settings.admission(), () -> joinRules().admission(isRemoved, spec.spelling()));
+                        settings.admission(), () -> joinRules().admission(isBarred, spec.spelling()));
             }
         };
+    }
+
+    /** Without spares, the listed members are voters: only an administrator removes those, and that must last. */
+    private boolean mayRejoin(NodeId id) {
+        boolean isListed = id.equals(spec.id())
+                ? !spec.plan().joins()
+                : spec.plan().others().stream().anyMatch(other -> other.id().equals(id));
+        return settings.has(Settings.REJOIN) && (settings.hasSpares() || !isListed);
     }
 
     private Optional<String> logged(String request, Member applicant, Optional<String> objection) {

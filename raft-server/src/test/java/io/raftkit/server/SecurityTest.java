@@ -114,6 +114,34 @@ class SecurityTest {
     }
 
     @Test
+    void removedNodeRejoinsOnlyWithTheSettingAndTheToken() {
+        settings.adminTokenFile(token);
+        Admission closed = security().admission(id -> true);
+        Bytes proof = closed.proof(APPLICANT);
+        assertThat(closed.objection(APPLICANT, proof)).isPresent();
+
+        settings.set("rejoin", "true");
+        assertThat(security().admission(id -> true).objection(APPLICANT, proof)).isEmpty();
+        assertThat(security().admission(id -> true).objection(APPLICANT, Bytes.EMPTY))
+                .isPresent();
+
+        settings.set("announcedOnly", "true");
+        assertThat(security().admission(id -> true).objection(APPLICANT, proof)).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "2, true"})
+    void firstMemberRejoinsOnlyIfThereAreSpares(String keepVoters, boolean rejoins) {
+        settings.set("inMemory", "false").id("n1").members("n1=:3", "n2=:2").directory(token.resolveSibling("n1"));
+        settings.adminTokenFile(token).set("rejoin", "true").set("keepVoters", keepVoters);
+
+        Admission rules = security().admission(id -> true);
+
+        assertThat(rules.asksToRejoin()).isEqualTo(rejoins);
+        assertThat(rules.objection(APPLICANT, rules.proof(APPLICANT)).isEmpty()).isEqualTo(rejoins);
+    }
+
+    @Test
     void tokensInCodeProtectHttpAndJoiningUnlessTheyAreSeparate() {
         settings.clientOptions(port -> port.tokens("r".repeat(16), "w".repeat(16), "a".repeat(16)));
         Admission closed = security().admission(id -> false);

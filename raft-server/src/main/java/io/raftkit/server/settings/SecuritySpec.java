@@ -32,13 +32,15 @@ import org.jspecify.annotations.Nullable;
  * @param clientPort with the tokens that are given in code
  * @param admission the application's rules for joining; null for those that follow from the tokens
  * @param switches the flags about access that are on
+ * @param hasSpares whether the leader may take the vote of a first member, and then remove it
  */
 public record SecuritySpec(
         PeerSecurity peers,
         Map<Role, TokenFile> tokenFiles,
         ClientPortOptions clientPort,
         @Nullable Admission admission,
-        Set<Setting<Boolean>> switches) {
+        Set<Setting<Boolean>> switches,
+        boolean hasSpares) {
     private static final Map<Role, Setting<Path>> FILES = new EnumMap<>(Map.of(
             Role.MONITOR, Settings.MONITOR_TOKEN_FILE,
             Role.READ, Settings.READ_TOKEN_FILE,
@@ -61,6 +63,9 @@ public record SecuritySpec(
         if (admission == null) {
             switches.addAll(List.of(Settings.OPEN_JOIN, Settings.ANNOUNCED_ONLY));
         }
+        if (!given.has(Settings.GROUPS)) {
+            switches.add(Settings.REJOIN);
+        }
         if (self.http() != null) {
             switches.add(Settings.HTTPS);
         }
@@ -73,7 +78,9 @@ public record SecuritySpec(
         if (self.clients() == null && port.acceptedTokens().isEmpty() && !given.has(Settings.ADVERTISE)) {
             given.discard(Settings.CLIENT_OPTIONS.name());
         }
-        SecuritySpec spec = new SecuritySpec(peers, Map.copyOf(files), port, admission, Set.copyOf(switches));
+        boolean hasSpares = given.find(Settings.KEEP_VOTERS).orElse(0) > 0;
+        SecuritySpec spec =
+                new SecuritySpec(peers, Map.copyOf(files), port, admission, Set.copyOf(switches), hasSpares);
         spec.requireConsistent(self, given.has(Settings.GROUPS));
         return spec;
     }

@@ -128,6 +128,7 @@ public final class Settings {
     public static final Setting<Boolean> OPEN_HTTP = flag("openHttp", "HTTP without a token from anywhere");
     public static final Setting<Boolean> OPEN_ADMIN = flag("openAdmin", "administration without a token on loopback");
     public static final Setting<Boolean> OPEN_JOIN = flag("openJoin", "joining without a token");
+    public static final Setting<Boolean> REJOIN = flag("rejoin", "a removed node joins again like a new one");
     public static final Setting<Boolean> SEPARATE_TOKENS =
             flag("separateTokens", "tokens in code protect only the client port");
     public static final Setting<Boolean> HASH_IN_TOKENS =

@@ -29,6 +29,9 @@ final class NodeProperties {
     private static final Map<String, String> RENAMED =
             Map.of("tlsCert", "tls.certificate", "tlsKey", "tls.key", "tlsTrust", "tls.trust");
 
+    /** Longer than the restart of a pod: one that goes back to 0.3.0 cannot rejoin. */
+    private static final Duration REMOVE_PODS_AFTER = Duration.ofMinutes(5);
+
     private NodeProperties() {}
 
     /**
@@ -73,11 +76,28 @@ final class NodeProperties {
         } else {
             SetupException.require(given.directory(), "directory", "the path of the pod's persistent volume");
             addPod(pods, pods.hostName() == null ? hostName : pods.hostName(), all);
+            if (canRejoin(given)) { // an autoscaler stops and starts pods without telling the cluster
+                all.put("rejoin", "true");
+                put(all, "remove-after", REMOVE_PODS_AFTER);
+            }
         }
         all.put("directory", directory(given));
         all.put("foreign-files", "true"); // the directory may be shared with the application
         addNetwork(given, all);
         put(all, "plain-text", given.plainText() && given.tls() == null);
+    }
+
+    /** A pod is not removed by default if only an administrator could add it again. */
+    private static boolean canRejoin(CoordinationProperties given) {
+        boolean lacksToken =
+                Stream.of(given.joinTokenFile(), given.adminTokenFile()).noneMatch(StringUtils::hasText)
+                        && Stream.of(given.clientTokenFile(), given.readTokenFile(), given.monitorTokenFile())
+                                .anyMatch(StringUtils::hasText);
+        return !lacksToken
+                && given.settings().entrySet().stream()
+                        .map(each -> (each.getKey() + "=" + each.getValue()).replaceAll("[-_. ]", ""))
+                        .noneMatch(each ->
+                                each.equalsIgnoreCase("rejoin=false") || each.equalsIgnoreCase("announcedOnly=true"));
     }
 
     private static void addNetwork(CoordinationProperties given, Map<String, String> all) {

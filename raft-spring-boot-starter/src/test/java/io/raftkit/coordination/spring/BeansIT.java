@@ -13,6 +13,9 @@ import io.raftkit.RaftAccess;
 import io.raftkit.Session;
 import io.raftkit.StateMachines;
 import io.raftkit.coordination.Coordination;
+import io.raftkit.coordination.LockLostException;
+import io.raftkit.coordination.LockUse;
+import io.raftkit.coordination.Locks;
 import io.raftkit.coordination.spring.Applications.Plain;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
@@ -27,8 +30,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +47,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.integration.support.locks.DistributedLock;
+import org.springframework.integration.support.locks.LockRegistry;
 
 /** The beans of the starter, with a node and without one. */
 @Tag("full")
@@ -404,5 +411,28 @@ class BeansIT {
                     "tls.trust=" + trust.toUri());
             assertThat(note(client, "a")).endsWith("a");
         }
+    }
+
+    record Registries(LockRegistry<DistributedLock> distributed, LockRegistry<Lock> plain, LockRegistry<?> any) {}
+
+    @Test
+    void registryOfDistributedLocksHasTheSameLocksWithATimeToLive() throws Exception {
+        var context = applications.start(Registries.class, "in-memory=true");
+        Registries all = context.getBean(Registries.class);
+        Locks locks = context.getBean(Coordination.class).locks();
+        assertThat(context.getBean(LockRegistry.class))
+                .isInstanceOf(CoordinationLockRegistry.class)
+                .isSameAs(all.plain())
+                .isSameAs(all.any());
+        DistributedLock lock = all.distributed().obtain("x");
+        assertThatThrownBy(() -> lock.lock(Duration.ZERO)).hasMessageContaining("more than zero");
+
+        assertThat(lock.tryLock(Duration.ofMinutes(1), Duration.ofHours(1))).isTrue();
+        assertThat(locks.list()).extracting(LockUse::lock).containsExactly("lock/x");
+        lock.unlock();
+
+        lock.lock(Duration.ofMillis(1));
+        await(() -> locks.list().isEmpty());
+        assertThatThrownBy(lock::unlock).isInstanceOf(LockLostException.class);
     }
 }

@@ -7,23 +7,37 @@ import static io.raftkit.coordination.spring.Applications.isReady;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.RaftNode;
 import io.raftkit.Session;
 import io.raftkit.coordination.Coordination;
+import io.raftkit.coordination.Lease;
+import io.raftkit.coordination.LockUse;
 import io.raftkit.coordination.spring.Applications.Plain;
 import io.raftkit.model.Bytes;
+import io.raftkit.server.RaftServer;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.transport.netty.NettyTransport;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -33,6 +47,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.core.task.TaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** The node starts and stops with its application, whose probes tell the truth about it. */
@@ -250,6 +266,87 @@ class LifeCycleIT {
         AvailabilityChangeEvent.publish(context, LivenessState.CORRECT); // as Spring Boot does at the end of a start
         assertThat(availability.getLivenessState()).isEqualTo(LivenessState.BROKEN);
         assertThat(isReady(context)).isFalse();
+    }
+
+    @Import(Broken.class)
+    static class OwnServer {
+        @Bean
+        RaftServer server(Broken machine) {
+            return RaftServer.builder()
+                    .set("inMemory", "true")
+                    .stateMachine(machine)
+                    .start();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failedServerOfTheApplicationBreaksLiveness(boolean hasStarterNode) throws Exception {
+        var context = applications.start(OwnServer.class, "in-memory=" + hasStarterNode);
+        RaftNode node = context.getBean(RaftServer.class).node();
+        await(() -> node.health().isReady());
+
+        var unused = node.propose(Bytes.utf8("x"));
+
+        context.getBean(Broken.class).isTold.await();
+        AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+        assertThat(context.getBean(ApplicationAvailability.class).getLivenessState())
+                .isEqualTo(LivenessState.BROKEN);
+    }
+
+    static class WithExecutor extends Broken implements DisposableBean {
+        final TaskExecutor executor;
+        final CompletableFuture<Void> destroyed = new CompletableFuture<>();
+
+        WithExecutor(@Qualifier("applicationTaskExecutor") TaskExecutor executor) {
+            this.executor = executor;
+        }
+
+        @Override
+        public void destroy() {
+            destroyed.complete(null);
+        }
+    }
+
+    @Test
+    void stateMachineWithAnExecutorIsDestroyedAfterItsNode() {
+        var context = applications.start(WithExecutor.class, "in-memory=true");
+        RaftNode node = context.getBean(Coordination.class).server().node();
+        var wasLive = context.getBean(WithExecutor.class)
+                .destroyed
+                .thenApply(done -> node.health().isLive());
+
+        context.close();
+
+        assertThat(wasLive).isCompletedWithValue(false);
+    }
+
+    @Test
+    void jobOnAThreadOfItsOwnReleasesItsLeaseBeforeTheNodeStops() throws Exception {
+        String members = "members=n0=" + address();
+        var context = pod(0, members, "jobs");
+        Coordination coordination = context.getBean(Coordination.class);
+        var locking = new DefaultLockingTaskExecutor(context.getBean(LockProvider.class));
+        var threads = new SimpleAsyncTaskExecutor();
+        threads.setVirtualThreads(Runtime.version().feature() >= 21);
+        Duration hour = Duration.ofHours(1);
+        Lease kept = coordination.leases().tryAcquire("kept", hour, hour).orElseThrow();
+        CountDownLatch begun = new CountDownLatch(1);
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        Runnable job = () -> {
+            begun.countDown();
+            end.join();
+        };
+        threads.execute(
+                () -> locking.executeWithLock(job, new LockConfiguration(Instant.now(), "job", hour, Duration.ZERO)));
+        begun.await();
+
+        var unused = end.completeOnTimeout(null, 1, TimeUnit.SECONDS);
+        context.close();
+
+        assertThat(pod(0, members, "jobs").getBean(Coordination.class).locks().list())
+                .extracting(LockUse::token)
+                .containsExactly(kept.token());
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.raftkit.coordination.spring.Applications.Plain;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.server.RaftServer;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -136,8 +137,9 @@ class PropertiesIT {
                         assertThat(analysis(context.getStartupFailure())).contains("set id", "in-memory=true"));
     }
 
-    private static Map<String, String> settingsOf(String pod) {
+    private static Map<String, String> settingsOf(String pod, String... more) {
         StandardEnvironment environment = new StandardEnvironment();
+        TestPropertyValues.of(more).applyTo(environment);
         Map<String, Object> variables = Map.of(
                 "RAFTKIT_COORDINATION_STATEFUL_SET_SERVICE", "peers",
                 "RAFTKIT_COORDINATION_STATEFULSET_VOTERS", "2",
@@ -166,5 +168,15 @@ class PropertiesIT {
                 .containsEntry("join-as", "OBSERVER")
                 .containsEntry("address", "my-app-2.peers:7000")
                 .doesNotContainKey("members");
+    }
+
+    @Test
+    void gonePodsAreRemovedOnlyIfTheyCanJoinAgain() {
+        assertThat(settingsOf("app-0")).containsEntry("rejoin", "true").containsEntry("remove-after", "300000ms");
+        for (String obstacle :
+                List.of("settings.rejoin=false", "settings.announced-only=true", "client-token-file=t")) {
+            assertThat(settingsOf("app-0", SetupException.property(obstacle)))
+                    .doesNotContainKeys("rejoin", "remove-after");
+        }
     }
 }

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SpringSampleIT {
     private static final Path SAMPLE = SeparateMaven.ROOT.resolve("samples/spring-boot");
     private static final Path DIRECTORY = Path.of("target/spring-sample").toAbsolutePath();
+    private static final String[] ONLY_ENABLED = {"--management.endpoint.raftkit.enabled=true"};
     private static final Duration AT_LEAST = Duration.ofMillis(800);
     private static final Duration AT_MOST = Duration.ofSeconds(6);
 
@@ -92,7 +93,7 @@ class SpringSampleIT {
         Path project = DIRECTORY.resolve(version);
         try (SampleInstances instances = new SampleInstances(project.resolve("target/report-1.jar"), project)) {
             for (int instance : ALL) {
-                instances.start(instance);
+                instances.start(instance, instance == 2 ? ONLY_ENABLED : new String[0]);
             }
             for (int instance : ALL) {
                 instances.awaitReady(instance);
@@ -146,6 +147,11 @@ class SpringSampleIT {
                         .actuator(1, "raftkit/remove", "{\"target\": \"n3\"}")
                         .statusCode())
                 .isIn(404, 405);
+        assertThat(instances
+                        .actuator(2, "raftkit/remove", "{\"target\": \"n3\"}")
+                        .statusCode())
+                .isIn(404, 405);
+        assertThat(instances.actuator(2, "raftkit", "").body()).contains("\"id\":\"n3\"");
     }
 
     private static void actuatorChangesTheClusterIfAllowed(SampleInstances instances) throws Exception {
@@ -159,6 +165,10 @@ class SpringSampleIT {
                         .actuator(1, "raftkit/confirm", "{\"target\": \"2\"}")
                         .statusCode())
                 .isEqualTo(400);
+        assertThat(instances
+                        .actuator(1, "raftkit/remove", "{\"target\": \"n9\"}")
+                        .body())
+                .contains("n9 is not a member");
         assertThat(instances
                         .actuator(1, "raftkit/revoke", "{\"target\": \"lock/free\"}")
                         .body())
