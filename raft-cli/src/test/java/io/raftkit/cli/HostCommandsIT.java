@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.cli.cluster.HostsAccess;
+import io.raftkit.cli.cluster.ServerOptions;
+import io.raftkit.client.BackupSource;
+import io.raftkit.client.HostJob;
+import io.raftkit.client.RaftClient;
+import io.raftkit.deployment.Step;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
+import io.raftkit.server.Backups;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -23,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -34,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** The commands for hosts of groups, over HTTP and over the client port. Each is given only the first host. */
 @Tag("full")
@@ -48,6 +58,7 @@ class HostCommandsIT {
     private final List<String> http = addresses().toList();
     private final List<String> clients = addresses().toList();
     private final Map<Integer, RaftServer> servers = new TreeMap<>();
+    private volatile Supplier<Counter> machines = Counter::new;
     private String way = "--server";
     private Map<String, String> settings = Map.of();
 
@@ -76,7 +87,7 @@ class HostCommandsIT {
                     builder.id("n" + number)
                             .directory(data(number))
                             .set("segmentBytes", "256KiB")
-                            .groups(group -> group.stateMachine(new Counter()))
+                            .groups(group -> group.stateMachine(machines.get()))
                             .start());
         }
     }
@@ -152,6 +163,20 @@ class HostCommandsIT {
         RaftNode node = server(number).host().node(GroupId.of(group)).orElseThrow();
         return Counter.countIn(
                 Session.open(node).join().propose(Bytes.utf8("1")).join());
+    }
+
+    @Test
+    void hostJoinsAsASpareAndReplacesARunningVoterOnRequest() throws IOException {
+        way = "--client";
+        settings = Map.of("keepVoters", "2");
+        startWithHttpOnlyAtN1();
+        create("g", 1, 2);
+        add(1, "g");
+
+        assertThat(succeeds(run("group", "join", "g", "n3"))).contains("host n3 is a spare in group g");
+        succeeds(run("member", "replace", "n2", "n3", endpoint(3).address(), "--group", "g"));
+
+        assertThat(succeeds(run("member", "list", "--group", "g"))).doesNotContain("n2", "learner");
     }
 
     @ParameterizedTest
@@ -290,7 +315,7 @@ class HostCommandsIT {
         assertThat(fails(run("group", "restore", all))).contains("nothing was changed", "group a exists");
         succeeds(run("group", "remove", "a", "--yes"));
         succeeds(run("group", "restore", all, "--group", "a", "--members", "n1")); // as if it was interrupted
-        assertThat(fails(run("group", "restore", all, "--missing"))).contains("a exists without n2");
+        assertThat(succeeds(run("group", "restore", all, "--missing"))).contains("group a: add n2");
         succeeds(run("group", "remove", "a", "--yes"));
         assertThat(succeeds(run("group", "restore", all, "--missing"))).contains("a is restored on n1, n2; 2 existed");
         succeeds(run("group", "restore", directory.resolve("b--client"), "--group", "copy", "--members", "n3,n1"));
@@ -300,6 +325,44 @@ class HostCommandsIT {
         way = "--client";
         succeeds(run("group", "restore", directory.resolve("b--server"), "--group", "again", "--members", "n2,n1"));
         assertThat(add(1, "again")).isEqualTo(3);
+    }
+
+    @Test
+    void groupsOfALostHostAreRecoveredOrRestoredElsewhere() throws IOException {
+        start(1, 2, 3);
+        create("half", 1, 2);
+        create("only", 2);
+        create("whole", 1, 3);
+        assertThat(add(1, "half") + add(2, "only") + add(3, "whole")).isEqualTo(3);
+        await("3 groups, none with trouble", "status");
+        Path all = directory.resolve("all");
+        succeeds(run("backup", all, "--all-groups"));
+        assertThat(fails(run("group", "recover", "--lost", "n2", "--yes"))).contains("not lost: n2");
+        server(2).close();
+
+        assertThat(fails(run("group", "recover", "--lost", "n2"))).contains("group half: gives up", "add --yes");
+        succeeds(run("group", "recover", "--lost", "n2", "--yes"));
+        assertThat(add(3, "half")).isEqualTo(2);
+
+        assertThat(fails(run("group", "restore", all, "--without", "n2"))).contains("group half exists");
+        assertThat(fails(run("group", "restore", all, "--missing"))).contains("n2 has not answered");
+        assertThat(succeeds(run("group", "restore", all, "--missing", "--without", "n2", "--replicas", 2, "--plan")))
+                .contains("group only: restore on n1, n3");
+        Map<GroupId, BackupSource> backups = Backups.groupsIn(all);
+        backups.keySet().retainAll(List.of(GroupId.of("only")));
+        try (RaftClient client = RaftClient.connect("n1=" + clients.get(0))) {
+            HostJob job = client.hosts().restoreGroups(backups, 2).without(List.of(NodeId.of("n2")));
+            for (int count = 2; count <= 3; count++) {
+                job.run(line -> {}).join();
+                assertThat(add(3, "only")).isEqualTo(count);
+            }
+        }
+
+        start(2);
+        succeeds(run("host", "clean", "n2"));
+        assertThat(data(2).resolve("set-aside").toFile().list()).hasSize(2);
+        Files.delete(all.resolve("only.raft"));
+        assertThat(fails(run("group", "restore", all, "--missing"))).contains("only.raft is missing");
     }
 
     @Test
@@ -366,6 +429,7 @@ class HostCommandsIT {
                 .contains("1 of 2", "use --client");
 
         server(3).close();
+        assertThat(fails(run("group", "remove", "near", "--yes"))).contains("nothing was changed", "--without n3");
         for (String option : List.of("--server", "--client")) {
             way = option;
             for (String command : List.of("status --ignore-risks", "group list", "group repair n1")) {
@@ -376,6 +440,7 @@ class HostCommandsIT {
                     .contains("--without n3");
             succeeds(run("backup", directory.resolve("b" + way), "--all-groups", "--without", "n3"));
         }
+        assertThat(fails(run("drain", "n2"))).contains("--without n3");
     }
 
     @Test
@@ -417,6 +482,12 @@ class HostCommandsIT {
                             run("group", "remove", "a", "--yes")))
                     .allSatisfy(tool -> assertThat(fails(tool)).contains("different clusters have the name a", other));
         }
+        server(2).close();
+        machines = () -> {
+            throw new IllegalStateException("no machine");
+        };
+        start(2);
+        assertThat(fails(run("status"))).contains(other);
         succeeds(run("group", "remove", "a", "--host", "n2", "--yes"));
         succeeds(run("status", "--ignore-risks"));
     }
@@ -432,5 +503,30 @@ class HostCommandsIT {
         assertThat(server(2).host().stored()).isEmpty();
         succeeds(run("group", "create", "a", "--members", "n3,n1"));
         assertThat(add(1, "a")).isEqualTo(1);
+    }
+
+    static final class Connection {
+        @CommandLine.Mixin
+        ServerOptions options = new ServerOptions();
+    }
+
+    /** HTTP answers after 8 s, and a server closes idle connections to other client ports after 10 s. */
+    @Test
+    @Tag("soak")
+    void relayedStepMayOutlastItsRequests() throws IOException {
+        startWithHttpOnlyAtN1();
+        machines = () -> new CompletableFuture<Counter>()
+                .completeOnTimeout(new Counter(), 17, TimeUnit.SECONDS)
+                .join();
+
+        try (HostsAccess hosts = CommandLine.populateCommand(new Connection(), "--server", http.get(0))
+                .options
+                .hosts()) {
+            hosts.forJobs()
+                    .run(endpoint(2).id(), new Step.Create(GroupId.of("slow"), List.of(endpoint(2))))
+                    .join();
+        }
+
+        assertThat(add(2, "slow")).isEqualTo(1);
     }
 }
