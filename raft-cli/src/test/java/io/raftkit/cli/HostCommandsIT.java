@@ -3,169 +3,30 @@ package io.raftkit.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
-import io.raftkit.Session;
-import io.raftkit.cli.cluster.HostsAccess;
-import io.raftkit.cli.cluster.ServerOptions;
 import io.raftkit.client.BackupSource;
 import io.raftkit.client.HostJob;
 import io.raftkit.client.RaftClient;
-import io.raftkit.deployment.Step;
-import io.raftkit.fixtures.Counter;
-import io.raftkit.model.Bytes;
-import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.Suffrage;
 import io.raftkit.server.Backups;
-import io.raftkit.server.RaftServer;
-import io.raftkit.server.RaftServerBuilder;
-import io.raftkit.testkit.contract.LoopbackPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
 
 /** The commands for hosts of groups, over HTTP and over the client port. Each is given only the first host. */
 @Tag("full")
-class HostCommandsIT {
-    private static final int HOSTS = 3;
-
-    @TempDir
-    private Path directory;
-
-    private final List<String> members =
-            addresses().map(address -> "=" + address).toList();
-    private final List<String> http = addresses().toList();
-    private final List<String> clients = addresses().toList();
-    private final Map<Integer, RaftServer> servers = new TreeMap<>();
-    private volatile Supplier<Counter> machines = Counter::new;
-    private String way = "--server";
-    private Map<String, String> settings = Map.of();
-
-    /** If set, it replaces the other addresses. */
-    private @Nullable Path clusterFile;
-
-    private static Stream<String> addresses() {
-        return Stream.generate(() -> "127.0.0.1:" + LoopbackPorts.next()).limit(HOSTS);
-    }
-
-    private void start(int... numbers) {
-        for (int number : numbers) {
-            RaftServerBuilder builder = RaftServer.builder();
-            settings.forEach(builder::set);
-            if (clusterFile == null) {
-                builder.members(IntStream.range(0, HOSTS)
-                                .mapToObj(i -> "n" + (i + 1) + members.get(i))
-                                .toArray(String[]::new))
-                        .http(http.get(number - 1))
-                        .clients(clients.get(number - 1));
-            } else {
-                builder.clusterFile(clusterFile);
-            }
-            servers.put(
-                    number,
-                    builder.id("n" + number)
-                            .directory(data(number))
-                            .set("segmentBytes", "256KiB")
-                            .groups(group -> group.stateMachine(machines.get()))
-                            .start());
-        }
-    }
-
-    private void startWithHttpOnlyAtN1() throws IOException {
-        String nodes = IntStream.range(0, HOSTS)
-                .mapToObj(i -> "'n%1$d': {'id': 'n%1$d', 'addr': '%2$s', 'clients': '%3$s'%4$s}"
-                        .formatted(
-                                i + 1,
-                                members.get(i).substring(1),
-                                clients.get(i),
-                                i == 0 ? ", 'http': '" + http.get(0) + "'" : ""))
-                .collect(Collectors.joining(",", "{", "}"));
-        clusterFile = Files.writeString(directory.resolve("cluster.json"), nodes.replace('\'', '"'));
-        start(1, 2, 3);
-    }
-
-    private Path data(int number) {
-        return directory.resolve("n" + number);
-    }
-
-    private RaftServer server(int number) {
-        return Objects.requireNonNull(servers.get(number));
-    }
-
-    private Endpoint endpoint(int number) {
-        return server(number).host().endpoint();
-    }
-
-    private void create(String group, int... numbers) {
-        List<Endpoint> all = IntStream.of(numbers).mapToObj(this::endpoint).toList();
-        IntStream.of(numbers)
-                .forEach(number ->
-                        server(number).host().group(group).members(all).start());
-    }
-
-    @AfterEach
-    void stop() {
-        servers.values().forEach(RaftServer::close);
-        servers.clear();
-    }
-
-    private Tool run(Object... arguments) {
-        String first = way.equals("--server") ? http.get(0) : "n1=" + clients.get(0);
-        return Tool.run(
-                Stream.concat(Stream.of(arguments), Stream.of(way, first)).toArray());
-    }
-
-    private static String succeeds(Tool tool) {
-        assertThat(tool.exitCode()).as(tool.output()).isZero();
-        return tool.output();
-    }
-
-    private static String fails(Tool tool) {
-        assertThat(tool.exitCode()).as(tool.output()).isEqualTo(1);
-        return tool.output();
-    }
-
-    /** Repeats a command that changes nothing, until its output has this part. */
-    private Tool await(String pattern, Object... arguments) {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        Tool tool = run(arguments);
-        while (!Pattern.compile(pattern).matcher(tool.output()).find() && System.nanoTime() - deadline < 0) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
-            tool = run(arguments);
-        }
-        assertThat(tool.output()).containsPattern(pattern);
-        return tool;
-    }
-
-    /** Adds one to the counter of a group, and returns its count. */
-    private long add(int number, String group) {
-        RaftNode node = server(number).host().node(GroupId.of(group)).orElseThrow();
-        return Counter.countIn(
-                Session.open(node).join().propose(Bytes.utf8("1")).join());
-    }
-
+class HostCommandsIT extends ThreeHosts {
     @Test
     void hostJoinsAsASpareAndReplacesARunningVoterOnRequest() throws IOException {
         way = "--client";
@@ -440,116 +301,5 @@ class HostCommandsIT {
         assertThat(run("status", "--json").output()).contains("\"version\" : \"" + version);
         assertThat(fails(run("status", "--ignore-problems"))).contains("needs --group");
         assertThat(Tool.run("--version").output()).isEqualToIgnoringNewLines("raftkit " + version);
-    }
-
-    @Test
-    void commandsForAllGroupsFindHostsWithoutHttpAndFailWhileOneIsSilent() throws IOException {
-        startWithHttpOnlyAtN1();
-        create("near", 1);
-        create("far", 3);
-        succeeds(await("(?s)n2 +0 .*n3 +1 .*2 groups, none with trouble", "status", "--ignore-risks"));
-        assertThat(fails(run("backup", directory.resolve("some"), "--all-groups")))
-                .contains("1 of 2", "use --client");
-
-        server(3).close();
-        assertThat(fails(run("group", "remove", "near", "--yes"))).contains("nothing was changed", "--without n3");
-        for (String option : List.of("--server", "--client")) {
-            way = option;
-            for (String command : List.of("status --ignore-risks", "group list", "group repair n1")) {
-                assertThat(fails(run((Object[]) command.split(" ")))).contains("n3 has not answered", "--without n3");
-                succeeds(run((Object[]) (command + " --without n3").split(" ")));
-            }
-            assertThat(fails(run("backup", directory.resolve("a" + way), "--all-groups")))
-                    .contains("--without n3");
-            succeeds(run("backup", directory.resolve("b" + way), "--all-groups", "--without", "n3"));
-        }
-        assertThat(fails(run("drain", "n2"))).contains("--without n3");
-    }
-
-    @Test
-    void emptyHostIsRepairedThroughItsOwnHttpPort() throws Exception {
-        startWithHttpOnlyAtN1();
-        create("a", 1, 2, 3);
-        await("1 group, none with trouble", "status");
-        server(1).host().remove(GroupId.of("a"));
-        await("a +n[23] .*n1 is a member, but has no replica", "status");
-
-        CompletableFuture<Tool> repair = CompletableFuture.supplyAsync(() -> run("group", "repair", "n1"));
-        await("has lost its data", "status");
-        // The leader would re-add it only after a minute.
-        succeeds(Tool.run("member", "remove", "n1", "--group", "a", "--client", "n2=" + clients.get(1)));
-
-        assertThat(succeeds(repair.get())).contains("n1 has rejoined 1 group");
-        assertThat(add(1, "a")).isEqualTo(1);
-    }
-
-    @Test
-    void noCommandChoosesBetweenTwoClustersOfOneName() throws IOException {
-        startWithHttpOnlyAtN1();
-        create("a", 1);
-        create("a", 2);
-        assertThat(add(1, "a") + add(2, "a")).isEqualTo(2);
-        RaftNode stopped = server(2).host().node(GroupId.of("a")).orElseThrow();
-        String other = stopped.status().configuration().clusterId() + " on n2";
-        stopped.close();
-
-        for (String option : List.of("--server", "--client")) {
-            way = option;
-            assertThat(List.of(
-                            run("status"),
-                            run("backup", directory.resolve("all" + way), "--all-groups"),
-                            run("backup", directory.resolve("one" + way), "--group", "a"),
-                            run("version", "confirm", 0, "--all-groups"),
-                            run("group", "join", "a", "n3"),
-                            run("group", "create", "a", "--members", "n1"),
-                            run("group", "remove", "a", "--yes")))
-                    .allSatisfy(tool -> assertThat(fails(tool)).contains("different clusters have the name a", other));
-        }
-        server(2).close();
-        machines = () -> {
-            throw new IllegalStateException("no machine");
-        };
-        start(2);
-        assertThat(fails(run("status"))).contains(other);
-        succeeds(run("group", "remove", "a", "--host", "n2", "--yes"));
-        succeeds(run("status", "--ignore-risks"));
-    }
-
-    @Test
-    void creationThatIsRepeatedWithOtherMembersIsRefused() throws IOException {
-        startWithHttpOnlyAtN1();
-        server(1).host().group("a").members(List.of(endpoint(1), endpoint(3))).start();
-
-        assertThat(fails(run("group", "create", "a", "--members", "n1"))).contains("waits for its first members");
-        way = "--client";
-        assertThat(fails(run("group", "create", "a", "--members", "n1,n2"))).contains("waits for its first members");
-        assertThat(server(2).host().stored()).isEmpty();
-        succeeds(run("group", "create", "a", "--members", "n3,n1"));
-        assertThat(add(1, "a")).isEqualTo(1);
-    }
-
-    static final class Connection {
-        @CommandLine.Mixin
-        ServerOptions options = new ServerOptions();
-    }
-
-    /** HTTP answers after 8 s, and a server closes idle connections to other client ports after 10 s. */
-    @Test
-    @Tag("soak")
-    void relayedStepMayOutlastItsRequests() throws IOException {
-        startWithHttpOnlyAtN1();
-        machines = () -> new CompletableFuture<Counter>()
-                .completeOnTimeout(new Counter(), 17, TimeUnit.SECONDS)
-                .join();
-
-        try (HostsAccess hosts = CommandLine.populateCommand(new Connection(), "--server", http.get(0))
-                .options
-                .hosts()) {
-            hosts.forJobs()
-                    .run(endpoint(2).id(), new Step.Create(GroupId.of("slow"), List.of(endpoint(2))))
-                    .join();
-        }
-
-        assertThat(add(2, "slow")).isEqualTo(1);
     }
 }

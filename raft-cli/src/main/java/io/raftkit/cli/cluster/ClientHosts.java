@@ -30,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Accesses hosts of groups through their client ports. */
@@ -131,7 +130,7 @@ final class ClientHosts implements HostsAccess {
 
         @Override
         public CompletableFuture<List<NodeId>> members(NodeId host, GroupId group) {
-            return Stream.ofNullable(survey.hosts().get(host))
+            return Optional.ofNullable(survey.hosts().get(host)).stream()
                     .flatMap(facts -> facts.replicas().stream())
                     .filter(replica -> replica.group().equals(group))
                     .findAny()

@@ -110,7 +110,9 @@ public final class Deployment {
 
     /** The members of a group that have not answered. */
     List<NodeId> down(SurveyedGroup group) {
-        return group.members().stream().filter(survey.silent()::containsKey).toList();
+        return group.members().stream()
+                .filter(survey.silent().keySet()::contains)
+                .toList();
     }
 
     /** What is wrong with a group on the hosts that have answered: the first problem, and how many follow. */

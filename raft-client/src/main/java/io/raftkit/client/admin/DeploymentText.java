@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Steps, facts and surveys as both ports carry them: {@code (MarkDrained (isDrained true))}. A record is a list of the
@@ -178,7 +179,7 @@ public final class DeploymentText {
 
     private static Object record(Map<String, TextTree> fields, Class<?> type) {
         List<RecordComponent> components = COMPONENTS.get(type);
-        Object[] values = new Object[components.size()];
+        @Nullable Object[] values = new Object[components.size()];
         Class<?>[] types = new Class<?>[values.length];
         for (int at = 0; at < values.length; at++) {
             RecordComponent component = components.get(at);
