@@ -24,7 +24,7 @@ final class QuietMarks {
     /** The followers that have not acknowledged the marks of {@link #round}. */
     private final Set<NodeId> awaited = new TreeSet<>();
 
-    /** The round of the present marks. Waking ends it, so that a late acknowledgement does not count. */
+    /** The round of the present marks. Waking ends it: a late acknowledgement makes no follower quiet. */
     private long round = NO_ROUND;
 
     private long appendedAt;
@@ -79,10 +79,17 @@ final class QuietMarks {
         followers.heartbeatExcept(awaited);
     }
 
-    /** Notes the answer of a follower that has fallen quiet, and returns whether it was awaited. */
+    /**
+     * Notes the answer of a follower that has fallen quiet, and returns whether it was awaited. A late one is still
+     * contact: a leader that is woken after each of its marks gets no other responses.
+     */
     boolean acknowledged(NodeId from, QuietMessage.Acknowledgement answer) {
         Progress follower = followers.get(from);
-        if (follower == null || answer.round() != round || !awaited.remove(from)) {
+        if (follower == null) {
+            return false;
+        }
+        if (answer.round() != round || !awaited.remove(from)) {
+            follower.heard(0, server.now());
             return false;
         }
         follower.heard(answer.round(), server.now());
