@@ -115,7 +115,7 @@ final class HealthWatch {
             }
             quiet.pause(this::afterPause);
         } else {
-            probe.resume();
+            probe.resume(raftLoop.status());
             awaitTurn(loops.raft());
         }
     }

@@ -189,9 +189,16 @@ final class ServiceProbe {
         }
     }
 
-    /** Continues after a pause, with a whole turn. */
-    synchronized void resume() {
-        turnBegunAt = clock.nanoTime();
+    /**
+     * Continues after a pause, with a whole turn. If the leader's host has missed beats, the turn began with its last
+     * one: the group stays quiet for an election timeout after that, but could not have served.
+     */
+    synchronized void resume(NodeStatus status) {
+        long now = clock.nanoTime();
+        long length = turnTime.toNanos() * host.timeoutFactor();
+        NodeId leader = status.leader();
+        long silence = leader == null || status.isLeader() ? 0 : host.silence(leader, now);
+        turnBegunAt = silence > length / 2 ? now - Math.min(silence, length) : now;
     }
 
     /** Notes that the leader has confirmed {@code index} for these reads, of which some may be probes. */

@@ -1,0 +1,58 @@
+package io.raftkit.host.watch;
+
+import static io.raftkit.host.watch.WatchedHosts.others;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.RaftHost;
+import io.raftkit.RaftNode;
+import io.raftkit.consensus.HostMessage;
+import io.raftkit.host.VirtualHosts;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeHealth;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Quiet groups whose messages take time. */
+class LateMessagesTest {
+    /** Each request to join wakes the leader. With some timing, always between its mark and the answer. */
+    @Test
+    void leadersStayWhileNewReplicasWaitToBeAddedAgain() {
+        WatchedHosts cluster = new WatchedHosts(6);
+        RaftHost emptied = cluster.hosts.host("n3");
+        List<String> healthy = others("n3");
+        emptied.stored().forEach(emptied::remove);
+        cluster.pass(20_000);
+        cluster.awaitQuiet(healthy);
+        cluster.delayNanos = 5_000_000;
+        long terms = cluster.terms(healthy);
+
+        for (String group : cluster.groups) {
+            emptied.group(group)
+                    .join(VirtualHosts.endpoint("n1"), VirtualHosts.endpoint("n2"))
+                    .start();
+        }
+        cluster.pass(25_000);
+
+        assertThat(cluster.terms(healthy)).isEqualTo(terms);
+        assertThat(cluster.leaders(healthy)).isEqualTo(6);
+    }
+
+    /** The follower goes on hearing heartbeats, so only its probes show that it is cut off. */
+    @Test
+    void aQuietFollowerReportsALostLeaderAsSoonAsOneThatIsAwake() {
+        WatchedHosts cluster = new WatchedHosts(1);
+        String leader = cluster.leaderOf("g0");
+        String follower = others(leader).get(0);
+        RaftNode node = cluster.hosts.node(follower, "g0");
+        cluster.isLost = sent ->
+                sent.from().equals(follower) || (sent.to().equals(follower) && sent.message() instanceof HostMessage);
+
+        cluster.millisUntil(() -> !node.gauges().isQuiet());
+        for (int i = 0; i < 31; i++) {
+            var unused = cluster.hosts.node(leader, "g0").propose(Bytes.utf8("a"));
+            cluster.pass(100);
+        }
+
+        assertThat(node.health().cause()).isEqualTo(NodeHealth.Cause.NO_QUORUM);
+    }
+}
