@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * log/                        the shared log
  * groups/host                 the host and its deployment; in the second line, the incarnation of its log
  * groups/NAME.removed         see OwnStores
+ * groups/NAME-INCARNATION.first  see FirstMemberFiles
  * groups/NAME-INCARNATION/
  *   log/                      for a log of the group's own, with its LogBinding
  *   snapshots/
@@ -46,17 +47,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class HostDirectory implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(HostDirectory.class);
-    private static final Pattern OF_REPLICA = Pattern.compile(".+-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    static final Pattern OF_REPLICA = Pattern.compile(".+-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
     private final Path root;
     private volatile List<Risk> risks = List.of();
     private final Path groups;
     private final Path ownerFile;
+    private final FirstMemberFiles firstMembers;
 
     public HostDirectory(Path root) {
         this.root = root;
         this.groups = root.resolve("groups");
         this.ownerFile = groups.resolve("host");
+        this.firstMembers = new FirstMemberFiles(groups);
     }
 
     /** The shared log of the module that provides one. */
@@ -159,6 +162,7 @@ public final class HostDirectory implements RiskSource {
                 LOG.warn("{}", warning);
                 risks = List.of(new Risk(Risk.Kind.SETUP, warning));
             }
+            firstMembers.recover();
         } catch (IOException | UncheckedIOException e) {
             throw new StorageException(host + " cannot prepare " + groups + ": " + e, e);
         }
@@ -187,10 +191,9 @@ public final class HostDirectory implements RiskSource {
 
     /** The file is durable before the node of an empty replica starts, see {@link #hasFirstMembers}. */
     void keep(GroupId group, Incarnation incarnation, FirstMembers members) {
-        Path file = firstMembersFile(group, incarnation);
+        Path file = FirstMemberFiles.inner(of(group, incarnation));
         try {
-            DurableFiles.createDirectories(of(group, incarnation));
-            DurableFiles.write(file, Bytes.utf8(members.encode()));
+            firstMembers.write(of(group, incarnation), members);
         } catch (IOException e) {
             throw new StorageException("cannot write " + file + ": " + e, e);
         }
@@ -198,21 +201,18 @@ public final class HostDirectory implements RiskSource {
 
     /** False only if it is certain that there is no such file: an empty replica has then never run. */
     boolean hasFirstMembers(GroupId group, Incarnation incarnation) {
-        return !Files.notExists(firstMembersFile(group, incarnation));
+        return firstMembers.exists(of(group, incarnation));
     }
 
     Optional<FirstMembers> firstMembers(GroupId group, Incarnation incarnation) {
-        return LogBinding.read(firstMembersFile(group, incarnation)).flatMap(FirstMembers::decode);
-    }
-
-    private Path firstMembersFile(GroupId group, Incarnation incarnation) {
-        return of(group, incarnation).resolve("first-members");
+        return firstMembers.read(of(group, incarnation));
     }
 
     /** Deletes the files of a replica that was removed from the log. */
     void delete(GroupId group, Incarnation incarnation) {
         Path directory = of(group, incarnation);
         try {
+            firstMembers.delete(directory);
             deleteAll(directory);
         } catch (IOException | UncheckedIOException e) {
             throw new StorageException(

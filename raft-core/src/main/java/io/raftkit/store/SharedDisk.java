@@ -38,8 +38,8 @@ public interface SharedDisk extends LogSpace, IdleMark, Verifiable {
     @Nullable
     BlockingLog replica(GroupId group);
 
-    /** Durably creates a replica for a group that has none. */
-    void create(GroupId group, Incarnation incarnation) throws IOException;
+    /** Durably creates replicas for groups that have none, with one sync. */
+    void create(Map<GroupId, Incarnation> created) throws IOException;
 
     /** Durably removes the replica of a group that has one. */
     void remove(GroupId group) throws IOException;

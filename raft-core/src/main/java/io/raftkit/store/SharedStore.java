@@ -47,6 +47,7 @@ public final class SharedStore implements RiskSource {
     private final Preallocation preallocation;
     private final Background background = new Background();
     private final Runnable drain = this::drain;
+    private final SharedSync<Map.Entry<GroupId, Incarnation>> creations = new SharedSync<>(this::createAll);
 
     /** The group whose replica is being removed; guarded by {@code views}. */
     private @Nullable GroupId removing;
@@ -106,11 +107,23 @@ public final class SharedStore implements RiskSource {
 
     /** See {@link SharedLog#create}. */
     public void create(GroupId group, Incarnation incarnation) {
-        change("created", group, () -> {
-            if (disk.replica(group) != null) {
-                throw new IllegalStateException("group " + group + " has a replica already");
+        try {
+            creations.perform(Map.entry(group, incarnation));
+        } catch (IOException e) {
+            throw new StorageException("the replica of group " + group + " cannot be created: " + e, e);
+        }
+    }
+
+    private void createAll(List<Map.Entry<GroupId, Incarnation>> wanted) {
+        change("created", wanted.get(0).getKey(), () -> {
+            Map<GroupId, Incarnation> created = new LinkedHashMap<>();
+            for (Map.Entry<GroupId, Incarnation> each : wanted) {
+                GroupId group = each.getKey();
+                if (disk.replica(group) != null || created.put(group, each.getValue()) != null) {
+                    throw new IllegalStateException("group " + group + " has a replica already");
+                }
             }
-            return () -> disk.create(group, incarnation);
+            return () -> disk.create(created);
         });
     }
 

@@ -27,7 +27,7 @@ public final class Restores {
     private static final Logger LOG = LoggerFactory.getLogger(Restores.class);
 
     /** So that restores leave threads for other changes. */
-    private static final int MAX_OPEN = Workers.THREADS / 2;
+    private static final int MAX_OPEN = 2;
 
     private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
     private static final String SUFFIX = ".backup";

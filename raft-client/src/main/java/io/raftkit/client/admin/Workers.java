@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /** Runs changes that wait for the disk or the application, which the thread of a port must not. */
 final class Workers {
-    static final int THREADS = 4;
+    /** Creations that run at the same time share their syncs. */
+    private static final int THREADS = 16;
 
     private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
 

@@ -30,7 +30,7 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer RUNTIME =
             layer("runtime..", MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);
     static final Layer MEMORY = layer("memory..", MODEL, ERROR, CONSENSUS, SPI);
-    static final Layer HOST = layer("host..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, RUNTIME);
+    static final Layer HOST = layer("host..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, STORE, RUNTIME);
     static final Layer RECOVERY = layer("recovery..", MODEL, ERROR, CONSENSUS, SPI, RUNTIME);
     static final Layer CODEC = layer("codec..", MODEL, ERROR, CONSENSUS, SPI);
     static final Layer API = layer(

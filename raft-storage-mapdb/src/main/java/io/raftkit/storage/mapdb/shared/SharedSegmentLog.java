@@ -117,14 +117,20 @@ public final class SharedSegmentLog implements SharedDisk {
     }
 
     @Override
-    public void create(GroupId group, Incarnation incarnation) throws IOException {
-        int number = replicas.unusedNumber();
+    public void create(Map<GroupId, Incarnation> created) throws IOException {
+        int first = replicas.unusedNumber();
         Batch empty = new Batch(LogId.ZERO, false, HardState.INITIAL, List.of());
-        Section.State state = new Section.State(group, incarnation, LogId.ZERO);
-        List<Section> sections = List.of(new Section(number, Section.Kind.WRITE, empty, state));
+        List<Section> sections = new ArrayList<>();
+        created.forEach((group, incarnation) -> {
+            Section.State state = new Section.State(group, incarnation, LogId.ZERO);
+            sections.add(new Section(Math.addExact(first, sections.size()), Section.Kind.WRITE, empty, state));
+        });
         fit(SharedWriter.length(sections), true); // the reserved bytes are for the replicas that exist
-        writer.write(sections, logs.size() + 1);
-        logs.put(group, new ReplicaLog(this, replicas.get(number)));
+        writer.write(sections, logs.size() + sections.size());
+        for (Section section : sections) {
+            Replica replica = replicas.get(section.replica());
+            logs.put(replica.state().group(), new ReplicaLog(this, replica));
+        }
     }
 
     @Override
