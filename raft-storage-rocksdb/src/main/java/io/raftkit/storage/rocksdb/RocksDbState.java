@@ -52,11 +52,17 @@ public final class RocksDbState implements AutoCloseable {
     }
 
     /**
-     * Opens the state in a directory, which is created if necessary.
+     * Opens the state in a directory, which is created if necessary. In the directory of a host, it shares a {@link
+     * RocksDbMemory} with the host's other states, unless {@code cacheBytes} or {@code commitBytes} is changed.
      *
      * @throws StorageException if the directory is in use or holds something else, or the state is damaged
      */
     public static RocksDbState open(Path directory, RocksDbOptions options) {
+        return open(directory, options, HostMemories.of(directory, options));
+    }
+
+    /** Like {@link #open(Path, RocksDbOptions)}, within a shared memory. Its cache replaces that of the options. */
+    public static RocksDbState open(Path directory, RocksDbOptions options, RocksDbMemory memory) {
         if (!directory.getFileSystem().equals(FileSystems.getDefault())) {
             throw new IllegalArgumentException("RocksDB needs real files, but " + directory
                     + " is in another file system. In a contract, override usesRealFiles();"
@@ -64,7 +70,7 @@ public final class RocksDbState implements AutoCloseable {
         }
         NativeLibrary.load();
         try {
-            return new RocksDbState(Store.open(directory, options), options);
+            return new RocksDbState(Store.open(directory, options, memory), options);
         } catch (IOException e) {
             throw new StorageException("the state in " + directory + " cannot be opened: " + e, e);
         }
@@ -124,7 +130,7 @@ public final class RocksDbState implements AutoCloseable {
 
     /** See {@link DurableStateMachine#isCommitDue}. */
     public boolean isCommitDue() {
-        return store.backlogBytes() >= options.commitBytes();
+        return store.backlogBytes() >= store.allowedBytes();
     }
 
     /** See {@link DurableStateMachine#isBacklogFull}. */

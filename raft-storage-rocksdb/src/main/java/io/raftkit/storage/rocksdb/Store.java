@@ -90,9 +90,13 @@ final class Store implements ColumnFamily.Source, Closeable {
     }
 
     static Store open(Path directory, RocksDbOptions options) throws IOException {
+        return open(directory, options, RocksDbMemory.ownedBy(options));
+    }
+
+    static Store open(Path directory, RocksDbOptions options, RocksDbMemory memory) throws IOException {
         StateDamage damage = new StateDamage(directory);
         try {
-            return open(StoreDirectory.open(directory, damage), options);
+            return open(StoreDirectory.open(directory, damage), options, memory);
         } catch (DamagedStateException e) {
             throw damage.found(e);
         }
@@ -102,7 +106,8 @@ final class Store implements ColumnFamily.Source, Closeable {
     static Bytes verify(Path directory) throws IOException {
         DirectoryLock lock = StoreDirectory.lock(directory);
         try (lock;
-                Tuning tuning = new Tuning(RocksDbOptions.defaults())) {
+                Tuning tuning =
+                        new Tuning(RocksDbOptions.defaults(), RocksDbMemory.ownedBy(RocksDbOptions.defaults()))) {
             Optional<Path> current = StoreDirectory.currentIn(directory);
             if (current.isEmpty()) {
                 return Bytes.EMPTY;
@@ -118,9 +123,9 @@ final class Store implements ColumnFamily.Source, Closeable {
         return Objects.requireNonNullElse(database.get(OWN_FAMILY, POSITION.toByteArray(), null), Bytes.EMPTY);
     }
 
-    private static Store open(StoreDirectory files, RocksDbOptions options) throws IOException {
+    private static Store open(StoreDirectory files, RocksDbOptions options, RocksDbMemory memory) throws IOException {
         StateDamage damage = files.damage();
-        Tuning tuning = new Tuning(options);
+        Tuning tuning = new Tuning(options, memory);
         Database database = null;
         try {
             Path current = files.current().orElse(null);
@@ -162,7 +167,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         requireOpen();
         open.change(family, key, value);
         isChanged = true;
-        if (isCleared && open.bytes() >= commitBytes) {
+        if (isCleared && open.bytes() >= allowedBytes()) {
             try {
                 writeUpTo(endTransaction()); // the database is not the current one, so this is no commit
             } catch (IOException e) {
@@ -189,6 +194,22 @@ final class Store implements ColumnFamily.Source, Closeable {
         return open.bytes() + failedBytes;
     }
 
+    /** The size of the backlog at which it must be written. */
+    long allowedBytes() {
+        recount();
+        return Math.min(commitBytes, tuning.share().allowance());
+    }
+
+    private void recount() {
+        tuning.share().recount(() -> {
+            long bytes = 0;
+            for (Transaction each : Objects.requireNonNull(view.get()).transactions()) {
+                bytes += each.bytes();
+            }
+            return bytes;
+        });
+    }
+
     Commit commit(Bytes next) {
         requireOpen();
         open.change(OWN_FAMILY, POSITION, next);
@@ -212,6 +233,7 @@ final class Store implements ColumnFamily.Source, Closeable {
             change.accept(all);
             return new View(all, old.database(), null);
         });
+        recount();
     }
 
     private synchronized void finish(long number) throws IOException {
@@ -381,6 +403,7 @@ final class Store implements ColumnFamily.Source, Closeable {
         flushed = dropped;
         open = new Transaction(dropped + 1);
         replaced.add(view.getAndSet(new View(List.of(open), next, null)).database());
+        recount();
         position = Bytes.EMPTY;
         sizeBytes = next.sizeBytes();
         failedBytes = 0;

@@ -13,11 +13,10 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
-/** RocksDB's options for a state, and the cache that all its column families share. Close it after its databases. */
+/** RocksDB's options for a state, and its share of the memory. Close it after its databases. */
 final class Tuning implements AutoCloseable {
     /**
      * Members exchange table files in snapshots, so a newer RocksDB must not write its newer default. Another format or
@@ -35,13 +34,15 @@ final class Tuning implements AutoCloseable {
     private static final int DELETIONS = 4096;
 
     private final List<AbstractNativeReference> owned = new ArrayList<>();
+    private final RocksDbMemory.Share share;
     private final DBOptions database;
     private final ColumnFamilyOptions family;
 
-    Tuning(RocksDbOptions chosen) {
+    Tuning(RocksDbOptions chosen, RocksDbMemory memory) {
+        share = memory.open();
         Options options = own(new Options(own(withFileChecksums()), own(new ColumnFamilyOptions())));
         commitOnlyWhenAsked(options, chosen);
-        boundMemory(options, chosen);
+        boundMemory(options);
         compactRarely(options, chosen);
         compactDeletions(options);
         options.setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -72,12 +73,12 @@ final class Tuning implements AutoCloseable {
     }
 
     /** Indexes and filters count towards the cache, in parts, so that they need not fit into it. */
-    private void boundMemory(Options options, RocksDbOptions chosen) {
+    private void boundMemory(Options options) {
         options.setMaxOpenFiles(MAX_OPEN_FILES)
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setFormatVersion(TABLE_FORMAT)
                         .setChecksumType(ChecksumType.kXXH3)
-                        .setBlockCache(own(new LRUCache(chosen.cacheBytes(), -1, false, 0.5)))
+                        .setBlockCache(share.cache())
                         .setFilterPolicy(own(new BloomFilter(10)))
                         .setCacheIndexAndFilterBlocks(true)
                         .setCacheIndexAndFilterBlocksWithHighPriority(true)
@@ -110,6 +111,10 @@ final class Tuning implements AutoCloseable {
         return object;
     }
 
+    RocksDbMemory.Share share() {
+        return share;
+    }
+
     DBOptions database() {
         return database;
     }
@@ -121,5 +126,6 @@ final class Tuning implements AutoCloseable {
     @Override
     public void close() {
         owned.forEach(AbstractNativeReference::close);
+        share.close();
     }
 }
