@@ -7,6 +7,7 @@ import io.raftkit.host.GroupPlan;
 import io.raftkit.host.HostPorts;
 import io.raftkit.host.HostRisks;
 import io.raftkit.host.HostSettings;
+import io.raftkit.host.LogBound;
 import io.raftkit.host.MissingReplicas;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
@@ -64,6 +65,7 @@ public final class RaftHost implements AutoCloseable {
     private final Placement placement;
     private final ClientPorts clientPorts;
     private final MissingReplicas missing;
+    private final LogBound logBound;
     private final HostSteps steps;
     private final List<RiskSource> riskSources = new CopyOnWriteArrayList<>();
 
@@ -75,6 +77,9 @@ public final class RaftHost implements AutoCloseable {
         this.placement = new Placement(settings, replicas, this::arriving);
         replicas.observe(nodes);
         replicas.shared().transport().listen(nodes);
+        this.logBound = new LogBound(settings, ports.log(), replicas, nodes);
+        replicas.observe(logBound);
+        riskSources.add(logBound);
         this.clientPorts = new ClientPorts(settings.id(), replicas.shared().transport());
         replicas.shared().transport().listen(clientPorts);
         this.missing = new MissingReplicas(settings, replicas);
@@ -92,7 +97,7 @@ public final class RaftHost implements AutoCloseable {
 
     RaftHost start() {
         try {
-            replicas.open(nodes);
+            replicas.open(logBound);
             if (setup != null) {
                 startStored();
             }

@@ -41,6 +41,7 @@ public final class RaftHostBuilder {
     private @Nullable Transport transport;
     private RaftConfig config = RaftConfig.DEFAULTS;
     private @Nullable HostLimits limits;
+    private long maxLogBytes = 384L << 20;
     private @Nullable Consumer<GroupBuilder> groups;
     private @Nullable EventLoops loops;
     private @Nullable RandomGenerator random;
@@ -111,6 +112,20 @@ public final class RaftHostBuilder {
     }
 
     /**
+     * The size of the entries that all groups keep in the shared log; default 384 MiB, at least 1 MiB. Its files take
+     * up to twice as much, plus three segments. Beyond it, the groups with the longest logs compact them. No write is
+     * refused, and no snapshot is taken that is larger than the log that it frees: a lasting excess is among the {@link
+     * RaftHost#risks}. Needs a log that reports its {@link SharedLog#entryBytes()}.
+     */
+    public RaftHostBuilder maxLogBytes(long value) {
+        if (value < 1 << 20) {
+            throw new IllegalArgumentException("maxLogBytes is " + value + " but must be at least 1 MiB");
+        }
+        maxLogBytes = value;
+        return this;
+    }
+
+    /**
      * Sets up a group by its {@linkplain GroupBuilder#id name}, at least with a state machine, or throws to refuse it.
      * It does not start the group. The host calls it for each stored group when it starts, for each replica that
      * another host wants to {@linkplain RaftHost#move move} here, and in {@link RaftHost#group}. By default, the host
@@ -150,6 +165,7 @@ public final class RaftHostBuilder {
                 self,
                 config,
                 Objects.requireNonNullElse(limits, HostLimits.DEFAULTS),
+                maxLogBytes,
                 random == null ? new SecureRandom() : random);
         Transport network = new CompatibleTransport(required(transport, "transport"));
         HostDirectory files = directory == null ? null : new HostDirectory(directory);

@@ -15,10 +15,16 @@ import java.util.random.RandomGenerator;
  * @param self its id and address
  * @param config the default of its groups
  * @param limits for all groups together
+ * @param maxLogBytes see {@link LogBound}
  * @param random the source of {@link #newRandom}; not used otherwise, because it is not thread-safe
  */
 public record HostSettings(
-        GroupId deployment, Endpoint self, RaftConfig config, HostLimits limits, RandomGenerator random) {
+        GroupId deployment,
+        Endpoint self,
+        RaftConfig config,
+        HostLimits limits,
+        long maxLogBytes,
+        RandomGenerator random) {
     /** The id of the host, and of each of its nodes. */
     public NodeId id() {
         return self.id();

@@ -31,6 +31,7 @@ import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.Transport;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -110,6 +111,15 @@ public final class NodeRuntime implements AutoCloseable {
         return monitor.status().isLeader()
                 ? requests.transferLeadership(null, false)
                 : CompletableFuture.completedFuture(0L);
+    }
+
+    /** Drops the log up to an applied entry, as far as that is cheap. Runs {@code begun} when the node gets to it. */
+    public void shortenLog(long upTo, Runnable begun) {
+        NodeComponent started = Objects.requireNonNull(node);
+        started.loops().apply().execute(early.lifecycle().guard(() -> {
+            begun.run();
+            started.snapshotTaker().shortenLog(upTo);
+        }));
     }
 
     /** Whether the caller is the state machine, a callback or the listener of this node. */

@@ -49,6 +49,20 @@ public interface SharedLog extends AutoCloseable {
      */
     void remove(GroupId group);
 
+    /**
+     * About how many bytes the entries of all replicas take that are not compacted. A host asks after each {@link
+     * DiskListener#synced} to keep its {@code maxLogBytes}, so this must be cheap. With the default, 0, only the
+     * settings of each group bound the log.
+     */
+    default long entryBytes() {
+        return 0;
+    }
+
+    /** The part of one group in {@link #entryBytes()}; 0 if it has no replica. */
+    default long entryBytes(GroupId group) {
+        return 0;
+    }
+
     /** Whether the replicas outlast the process, as for {@link LogStore#isDurable}. */
     default boolean isDurable() {
         return true;

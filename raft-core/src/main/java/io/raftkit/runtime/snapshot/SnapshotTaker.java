@@ -261,6 +261,27 @@ public final class SnapshotTaker {
         tryToBegin(metadata, metadata.get().lastIncluded().index());
     }
 
+    /**
+     * Drops the log up to an applied entry, because the host has too much. Unlike {@link #compactLog}, it disturbs no
+     * transfer, and waits with a snapshot until the log after the last one is as large as that.
+     */
+    public void shortenLog(long upTo) {
+        if (isReplacing || state.configuration() == null || durability.keepsWholeLog()) {
+            return;
+        }
+        if (committer.isDurable()) {
+            committer.shortenLog(upTo);
+        } else if (!isWriting && !sender.hasActiveTransfers() && !writer.isStoreDamaged()) {
+            if (last != null) {
+                inbox.offer(new Input.SnapshotTaken(last, upTo));
+            }
+            boolean paysOff = last == null || (last.index() < upTo && bytes >= last.sizeBytes());
+            if ((paysOff || hasFailed) && schedule.isEverDue() && loops.apply().nanoTime() >= nextCompaction) {
+                tryToBegin(committer::describeState, upTo);
+            }
+        }
+    }
+
     private void tryToBegin(Supplier<SnapshotMetadata> metadata, long keepAfter) {
         if (isWriting) {
             return;

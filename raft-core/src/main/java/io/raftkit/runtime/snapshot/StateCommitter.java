@@ -256,6 +256,25 @@ public final class StateCommitter {
         }
     }
 
+    /** Gives up the log up to an applied entry, except for the part that the receiver of a snapshot needs. */
+    void shortenLog(long upTo) {
+        if (isDamaged()) {
+            return;
+        }
+        if (upTo > trailing.beginsAfter()) {
+            trailing.droppedUpTo(upTo);
+        }
+        if (committed != null && committed.index() >= upTo) {
+            inbox.offer(new Input.SnapshotTaken(committed, keepAfter()));
+        } else if (!isCommitting && !isRetrySet && !isSnapshotNeeded()) {
+            commit();
+        }
+    }
+
+    SnapshotMetadata describeState() {
+        return metadata.get();
+    }
+
     private void freeBehindLastCommit() {
         Snapshot last = committed;
         if (last != null) {

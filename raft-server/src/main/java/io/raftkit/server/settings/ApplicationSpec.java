@@ -94,6 +94,7 @@ public record ApplicationSpec(
         }
         if (given.has(Settings.HOST_ROUTES)
                 || given.has(Settings.HOST)
+                || given.has(Settings.HOST_MAX_LOG_BYTES)
                 || Settings.OF_HOST.settings().stream().anyMatch(given::has)) {
             throw new BadInputException("hostRoutes(..), host(..) and the limits of a host need groups(..)");
         }
@@ -112,10 +113,12 @@ public record ApplicationSpec(
             throw new BadInputException("log(..), snapshots(..) and node(..) are for one node:"
                     + " on a host, set them in groups(..) or host(..)");
         }
+        Optional<Long> maxLogBytes = given.find(Settings.HOST_MAX_LOG_BYTES);
+        Consumer<RaftHostBuilder> bound = host -> maxLogBytes.ifPresent(host::maxLogBytes);
         return new Groups(
                 defaults,
                 given.get(Settings.GROUPS),
-                given.find(Settings.HOST).orElse(host -> {}),
+                bound.andThen(given.find(Settings.HOST).orElse(host -> {})),
                 deployment,
                 Settings.OF_HOST.applied(given, HostLimits.builder()).build(),
                 given.orNull(Settings.HOST_ROUTES));

@@ -97,6 +97,10 @@ public final class Settings {
     public static final Setting<Integer> SEGMENT_BYTES = named(
             number("segmentBytes").checkedBy(MapDbOptions.defaults()::withSegmentBytes),
             "the size of a file of the log");
+    public static final Setting<Long> HOST_MAX_LOG_BYTES = named(
+            Setting.of("hostMaxLogBytes", Long.class)
+                    .checkedBy(bytes -> RaftHost.builder().maxLogBytes(bytes)),
+            "the size of the entries of all groups");
     public static final Setting<MapDbOptions.OnDamage> ON_DAMAGE =
             named(Setting.of("onDamage", MapDbOptions.OnDamage.class), "what to do with a damaged log");
     public static final Setting<Boolean> REUSE_SEGMENTS =

@@ -41,7 +41,7 @@ public final class MapDbSharedLog implements SharedLog, RiskSource {
     private final MapDbOptions options;
     private volatile @Nullable Running running;
 
-    private record Running(SharedStore store, Supplier<Incarnation> incarnations) {}
+    private record Running(SharedStore store, SharedSegmentLog segments, Supplier<Incarnation> incarnations) {}
 
     private MapDbSharedLog(StoreDirectory directory, MapDbOptions options) {
         this.directory = directory;
@@ -71,13 +71,15 @@ public final class MapDbSharedLog implements SharedLog, RiskSource {
         }
         Ownership.Claim claim = SharedSegmentLog.claim(context, () -> draw(context.random()));
         Ownership ownership = Ownership.take(directory, claim);
+        SharedSegmentLog segments;
         SharedStore store;
         try {
-            store = new SharedStore(openOrSetAside(ownership, claim), context);
+            segments = openOrSetAside(ownership, claim);
+            store = new SharedStore(segments, context);
         } catch (IOException | RuntimeException e) {
             throw ownership.abandon(e, options.segmentBytes());
         }
-        running = new Running(store, claim.incarnations());
+        running = new Running(store, segments, claim.incarnations());
         LOG.info(
                 "host {}: opened the shared log in {}: {} replicas",
                 context.self(),
@@ -127,6 +129,16 @@ public final class MapDbSharedLog implements SharedLog, RiskSource {
     @Override
     public void remove(GroupId group) {
         running().store().remove(group);
+    }
+
+    @Override
+    public long entryBytes() {
+        return running().segments().entryBytes();
+    }
+
+    @Override
+    public long entryBytes(GroupId group) {
+        return running().segments().entryBytes(group);
     }
 
     private Running running() {

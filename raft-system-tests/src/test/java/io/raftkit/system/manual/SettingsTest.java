@@ -106,6 +106,7 @@ class SettingsTest {
             listed.addAll(new SettingsTable(heading).names());
         }
         new SettingsTable("Host limits").names().forEach(name -> listed.add("host" + name));
+        listed.add("hostMaxLogBytes");
         listed.addAll(List.of("data", "config", "addr")); // aliases
         listed.removeAll(Set.of("tls", "volumes")); // objects, not texts
 

@@ -145,6 +145,17 @@ public final class SharedSegmentLog implements SharedDisk {
         reclaimer().changed(0, bytes);
     }
 
+    /** See {@link SharedLog#entryBytes()}. From any thread. */
+    public long entryBytes() {
+        return replicas.segments().liveBytes();
+    }
+
+    /** See {@link SharedLog#entryBytes(GroupId)}. From any thread. */
+    public long entryBytes(GroupId group) {
+        ReplicaLog log = logs.get(group);
+        return log == null ? 0 : log.replica().entryBytes();
+    }
+
     boolean isUnsaved(Replica replica) {
         return !replicas.unsaved().isEmpty() && replicas.unsaved().contains(replica);
     }

@@ -3,6 +3,7 @@ package io.raftkit.storage.mapdb.shared;
 import io.raftkit.storage.mapdb.segment.SegmentFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The segments of a shared log, oldest first, and the live bytes in each: those that must be written again before it
@@ -22,7 +23,7 @@ final class SharedSegments {
     private volatile List<Counted> segments = List.of();
 
     private long fileBytes;
-    private long liveBytes;
+    private final AtomicLong liveBytes = new AtomicLong();
 
     void add(SegmentFile file) {
         List<Counted> more = new ArrayList<>(segments);
@@ -67,11 +68,12 @@ final class SharedSegments {
 
     void addLive(long segment, long bytes) {
         get(segment).liveBytes += bytes;
-        liveBytes += bytes;
+        liveBytes.addAndGet(bytes);
     }
 
+    /** From any thread. */
     long liveBytes() {
-        return liveBytes;
+        return liveBytes.get();
     }
 
     long oldestLiveBytes() {

@@ -1,0 +1,142 @@
+package io.raftkit.host;
+
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.DiskListener;
+import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.SharedLog;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the entries of all groups within {@code maxLogBytes}. While there are more, it asks the groups with the longest
+ * logs to shorten them, twice a second. A group may decline, and no write is refused, so a lasting excess is a risk.
+ * Below the bound, it has no timer. Thread-safe; the rounds run on the disk loop.
+ */
+public final class LogBound implements Replicas.Observer, DiskListener, RiskSource {
+    private static final Logger LOG = LoggerFactory.getLogger(LogBound.class);
+    private static final long ROUND_NANOS = 500_000_000;
+    private static final int ROUNDS_UNTIL_RISK = 60;
+
+    /** A group keeps this part of its entries, so that a follower that lags a little needs no snapshot. */
+    private static final int KEPT_DIVISOR = 4;
+
+    private record Held(GroupId group, long bytes) {}
+
+    private final HostSettings settings;
+    private final SharedLog log;
+    private final Replicas replicas;
+    private final DiskListener failures;
+    private final AtomicBoolean hasRounds = new AtomicBoolean();
+
+    /** The groups that have not got to their last request, so that a blocked one collects no tasks. */
+    private final Set<GroupId> asked = ConcurrentHashMap.newKeySet();
+
+    private volatile List<Risk> risks = List.of();
+
+    /** Creates the listener of the log, which passes a failure on to {@code failures}. */
+    public LogBound(HostSettings settings, SharedLog log, Replicas replicas, DiskListener failures) {
+        this.settings = settings;
+        this.log = log;
+        this.replicas = replicas;
+        this.failures = failures;
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        failures.failed(cause);
+    }
+
+    @Override
+    public void synced(long nanos) {
+        check();
+    }
+
+    @Override
+    public void started(Replica replica) {
+        asked.remove(replica.group());
+        check();
+    }
+
+    @Override
+    public void closed(Replica replica) {
+        asked.remove(replica.group());
+    }
+
+    private boolean isExceeded() {
+        return log.entryBytes() > settings.maxLogBytes();
+    }
+
+    private void check() {
+        if (isExceeded() && !replicas.running().isEmpty() && hasRounds.compareAndSet(false, true)) {
+            replicas.shared().disk().execute(() -> round(0));
+        }
+    }
+
+    private void round(long number) {
+        if (!isExceeded()) {
+            risks = List.of();
+            hasRounds.set(false);
+            check();
+            return;
+        }
+        replicas.shared().disk().schedule(ROUND_NANOS, () -> round(number + 1));
+        List<Held> longest = beyondTheirShare();
+        longest.forEach(held -> replicas.running(held.group()).ifPresent(this::ask));
+        if (number >= ROUNDS_UNTIL_RISK && !longest.isEmpty()) {
+            report(longest);
+        }
+    }
+
+    /**
+     * The groups share three quarters of the bound equally, and leave what they do not use to the others. One that
+     * declines counts only with its share, so it does not make the others take snapshot after snapshot.
+     */
+    private List<Held> beyondTheirShare() {
+        List<Held> all = replicas.stored().stream()
+                .map(group -> new Held(group, log.entryBytes(group)))
+                .sorted(Comparator.comparingLong(Held::bytes).reversed())
+                .toList();
+        long left = settings.maxLogBytes() / 4 * 3;
+        int count = all.size();
+        while (count > 0 && all.get(count - 1).bytes() <= left / count) {
+            left -= all.get(--count).bytes();
+        }
+        return all.subList(0, count);
+    }
+
+    private void ask(Replica replica) {
+        NodeStatus status = replica.node().monitor().status();
+        long applied = status.lastApplied() - status.firstIndex() + 1;
+        if (applied > 0 && asked.add(replica.group())) {
+            replica.node()
+                    .shortenLog(status.lastApplied() - applied / KEPT_DIVISOR, () -> asked.remove(replica.group()));
+        }
+    }
+
+    /** No alarm, because large states need a long log. Snapshots that fail are a risk of their own. */
+    private void report(List<Held> longest) {
+        Set<GroupId> groups =
+                new LinkedHashSet<>(longest.stream().map(Held::group).toList());
+        String description = "the log of " + settings + " stays above its maxLogBytes of " + settings.maxLogBytes()
+                + " with " + log.entryBytes() + " bytes, most of them of " + HostRisks.names(groups)
+                + ". A group keeps its log while it is stopped, takes no snapshots, sends one, or has a state that is"
+                + " larger than that log. Raise maxLogBytes (on a server, hostMaxLogBytes), or move groups away";
+        if (risks.isEmpty()) {
+            LOG.warn("{}", description);
+        }
+        risks = List.of(new Risk(Risk.Kind.SETUP, description));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks;
+    }
+}
