@@ -22,7 +22,6 @@ import io.raftkit.runtime.request.StartedNode;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
-import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.runtime.timer.LeaderTimers;
 import java.util.concurrent.CompletableFuture;
@@ -69,8 +68,6 @@ interface NodeComponent extends StartedNode {
     ShapeCheck shapeCheck();
 
     VersionDeclarer versionDeclarer();
-
-    SnapshotTaker snapshotTaker();
 
     SnapshotSender snapshotSender();
 

@@ -142,6 +142,16 @@ public final class UserHostDisk implements HostDisk {
         }
 
         @Override
+        public long entryBytes() {
+            return log.entryBytes();
+        }
+
+        @Override
+        public long entryBytes(GroupId group) {
+            return log.entryBytes(group);
+        }
+
+        @Override
         public void flushSoon() {
             if (disk != null) {
                 disk.flushSoon();
