@@ -1,6 +1,7 @@
 package io.raftkit;
 
 import io.raftkit.deployment.LocalHost;
+import io.raftkit.deployment.Step;
 import io.raftkit.host.ClientPorts;
 import io.raftkit.host.GroupNames;
 import io.raftkit.host.GroupPlan;
@@ -11,7 +12,9 @@ import io.raftkit.host.LogBound;
 import io.raftkit.host.MissingReplicas;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
+import io.raftkit.host.StoredClusters;
 import io.raftkit.host.placement.Placement;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.DrainProgress;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -60,12 +63,12 @@ public final class RaftHost implements AutoCloseable {
 
     private final HostSettings settings;
     private final @Nullable Consumer<GroupBuilder> setup;
-    private final HostedNodes nodes = new HostedNodes();
+    private final HostedNodes nodes;
     private final Replicas replicas;
     private final Placement placement;
     private final ClientPorts clientPorts;
     private final MissingReplicas missing;
-    private final LogBound logBound;
+    private final StoredClusters clusters;
     private final HostSteps steps;
     private final List<RiskSource> riskSources = new CopyOnWriteArrayList<>();
 
@@ -74,20 +77,23 @@ public final class RaftHost implements AutoCloseable {
         this.settings = settings;
         this.setup = setup;
         this.replicas = new Replicas(settings, ports);
-        this.placement = new Placement(settings, replicas, this::arriving);
+LogBound logBound = new LogBound(settings, ports.log(), replicas);
+this.nodes = new HostedNodes(logBound::check);
+        this.placement = new Placement(settings, replicas, this::arriving, ports.directory(), nodes::isDiskFull);
         replicas.observe(nodes);
         replicas.shared().transport().listen(nodes);
-        this.logBound = new LogBound(settings, ports.log(), replicas, nodes);
         replicas.observe(logBound);
         riskSources.add(logBound);
         this.clientPorts = new ClientPorts(settings.id(), replicas.shared().transport());
         replicas.shared().transport().listen(clientPorts);
         this.missing = new MissingReplicas(settings, replicas);
         replicas.observe(missing);
+        this.clusters = new StoredClusters(settings, ports, replicas.shared());
+        replicas.observe(clusters);
         replicas.shared().transport().listen(missing);
-        riskSources.addAll(List.of(replicas.shared(), missing));
+        riskSources.addAll(List.of(replicas.shared(), missing, placement));
         Optional.ofNullable(ports.directory()).ifPresent(riskSources::add);
-        this.steps = new HostSteps(this, replicas);
+        this.steps = new HostSteps(this, replicas, placement);
     }
 
     /** Creates a builder without settings. */
@@ -97,7 +103,7 @@ public final class RaftHost implements AutoCloseable {
 
     RaftHost start() {
         try {
-            replicas.open(logBound);
+            replicas.open(nodes);
             if (setup != null) {
                 startStored();
             }
@@ -127,6 +133,9 @@ public final class RaftHost implements AutoCloseable {
                 LOG.warn("{} keeps the replica of group {}, but has not started it: {}", settings, group, e.toString());
                 LOG.debug("{} has not started group {}", settings, group, e);
             }
+            if (replicas.running(group).isEmpty()) {
+                clusters.read(group);
+            }
         }
         LOG.info(
                 "{} has started {} of {} stored groups",
@@ -141,6 +150,10 @@ public final class RaftHost implements AutoCloseable {
             throw new IllegalStateException("its application sets up no state machine in RaftHostBuilder.groups(..)");
         }
         return builder.plan();
+    }
+
+    ClusterId storedCluster(GroupId group) {
+        return clusters.of(group);
     }
 
     RaftNode start(GroupPlan plan) {
@@ -163,6 +176,10 @@ public final class RaftHost implements AutoCloseable {
     /** The id of this host, and the address on which it listens. */
     public Endpoint endpoint() {
         return settings.self();
+    }
+
+    String zone() {
+        return settings.zone();
     }
 
     /**
@@ -290,12 +307,13 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Moves this host's replica of a group to another host, whose application must {@linkplain RaftHostBuilder#groups
      * set up} the group. The target catches up, then takes this host's place among the members, and this host removes
-     * its replica. Cancelling the future does not stop the move.
+     * its replica. The leader's host drives this, so this host's disk may be full. Cancelling the future does not stop
+     * the move. The target may be {@linkplain #isDrained drained}.
      *
      * <p>The future fails with {@code InvalidRequestException} if the group does not run here, or the target refuses
      * or is a member already; {@code UnreachableException} if the target is silent for ten election timeouts; {@code
-     * OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The target may then
-     * stay an observer. Call this again to continue, also after a restart.
+     * OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The leader then
+     * completes the move or undoes it. Call this again to continue, also after a restart.
      *
      * @throws IllegalArgumentException if the target is this host
      */
@@ -305,8 +323,8 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * {@linkplain #move Moves} all replicas of this host, a few at a time, each to one of the targets that is no
-     * member of its group, or is an observer there. Meanwhile, the host takes over no replicas and no leaders. If the
-     * future is cancelled, no further move begins.
+     * member of its group, or is an observer there. A target that refuses, such as a drained one, is skipped. From now
+     * on, this host is {@linkplain #isDrained drained}. If the future is cancelled, no further move begins.
      *
      * <p>A move that fails does not stop the others. If replicas are left, the future fails with {@code
      * OutcomeUnknownException}, which names them. Call this again to continue, also after a restart.
@@ -317,6 +335,20 @@ public final class RaftHost implements AutoCloseable {
      */
     public CompletableFuture<Void> drain(Collection<Endpoint> targets, Consumer<DrainProgress> progress) {
         return placement.drain(targets, progress);
+    }
+
+    /**
+     * Whether a drain has begun since the last {@link #undrain}; a host with a directory remembers that after a restart.
+     * It then takes over no leaders, and gets no replicas from drains and jobs. A group can still be created, joined or
+     * {@linkplain #move moved} here by name, which {@link #risks} reports.
+     */
+    public boolean isDrained() {
+        return placement.isDrained();
+    }
+
+    /** Lets this host take replicas and leaders again, and ends a drain that runs. Completes when that is durable. */
+    public CompletableFuture<Void> undrain() {
+        return placement.run(new Step.MarkDrained(false));
     }
 
     /**

@@ -4,12 +4,15 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * All hosts of a deployment that could be found, and their groups.
@@ -18,7 +21,30 @@ import java.util.TreeMap;
  * @param silent the others that a host or a group names, each with the reason
  */
 public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, String> silent) {
-    /** Sorted by name. A replica that knows no cluster counts for the only one of its name. */
+    /** Each host that the answers name, and that has not answered itself, is silent. */
+    public static Survey of(Collection<HostFacts> answers, Map<NodeId, String> failures) {
+        SortedMap<NodeId, HostFacts> hosts = new TreeMap<>();
+        SortedMap<NodeId, String> silent = new TreeMap<>(failures);
+        for (HostFacts host : answers) {
+            hosts.putIfAbsent(host.id(), host);
+            Stream.concat(
+                            host.context().others().stream(),
+                            host.replicas().stream().flatMap(replica -> replica.members().stream()))
+                    .forEach(id -> silent.putIfAbsent(id, "no host knows its address for clients"));
+        }
+        silent.keySet().removeAll(hosts.keySet());
+        return new Survey(hosts, silent);
+    }
+
+    /** The hosts that must be upgraded before a job can rely on their facts, or send them a step. */
+    public List<NodeId> withoutSteps() {
+        return hosts.values().stream()
+                .filter(host -> !host.knowsSteps())
+                .map(HostFacts::id)
+                .toList();
+    }
+
+    /** Sorted by name. A replica without a cluster counts for the only one of its name, or the only one to name it. */
     public List<SurveyedGroup> groups() {
         SortedMap<GroupId, Map<ClusterId, SortedMap<NodeId, ReplicaFacts>>> byName = new TreeMap<>();
         hosts.forEach((id, host) -> host.replicas()
@@ -27,15 +53,28 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
                         .put(id, replica)));
         List<SurveyedGroup> groups = new ArrayList<>();
         byName.forEach((name, clusters) -> {
-            SortedMap<NodeId, ReplicaFacts> unknown = clusters.size() == 2 ? clusters.remove(ClusterId.NONE) : null;
-            clusters.forEach((cluster, replicas) -> {
-                if (unknown != null) {
-                    replicas.putAll(unknown);
-                }
-                groups.add(new SurveyedGroup(name, cluster, replicas));
-            });
+            SortedMap<NodeId, ReplicaFacts> unknown =
+                    Objects.requireNonNullElseGet(clusters.remove(ClusterId.NONE), TreeMap::new);
+            List<SurveyedGroup> known = clusters.entrySet().stream()
+                    .map(each -> new SurveyedGroup(name, each.getKey(), each.getValue()))
+                    .toList();
+            unknown.entrySet().removeIf(each -> assign(each.getKey(), each.getValue(), known));
+            groups.addAll(known);
+            if (!unknown.isEmpty()) {
+                groups.add(new SurveyedGroup(name, ClusterId.NONE, unknown));
+            }
         });
         return groups;
+    }
+
+    private static boolean assign(NodeId host, ReplicaFacts replica, List<SurveyedGroup> clusters) {
+        List<SurveyedGroup> owners = clusters.stream()
+                .filter(group -> clusters.size() == 1 || group.configuration().concerns(host))
+                .toList();
+        if (owners.size() == 1) {
+            owners.get(0).replicas().put(host, replica);
+        }
+        return owners.size() == 1;
     }
 
     /** Why groups may be missing, apart from those that are only on the hosts that are known to be lost. */

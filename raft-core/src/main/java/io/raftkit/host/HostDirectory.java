@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * log/                        the shared log
+ * drained, moves/             see placement.Marks
  * groups/host                 the host and its deployment; in the second line, the incarnation of its log
  * groups/NAME.removed         see OwnStores
  * groups/NAME-INCARNATION.first  see FirstMemberFiles
@@ -60,6 +61,10 @@ public final class HostDirectory implements RiskSource {
         this.groups = root.resolve("groups");
         this.ownerFile = groups.resolve("host");
         this.firstMembers = new FirstMemberFiles(groups);
+    }
+
+    public Path root() {
+        return root;
     }
 
     /** The shared log of the module that provides one. */

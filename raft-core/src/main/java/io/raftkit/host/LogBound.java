@@ -3,7 +3,6 @@ package io.raftkit.host;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
-import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import java.util.Comparator;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * logs to shorten them, twice a second. A group may decline, and no write is refused, so a lasting excess is a risk.
  * Below the bound, it has no timer. Thread-safe; the rounds run on the disk loop.
  */
-public final class LogBound implements Replicas.Observer, DiskListener, RiskSource {
+public final class LogBound implements Replicas.Observer, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(LogBound.class);
     private static final long ROUND_NANOS = 500_000_000;
     private static final int ROUNDS_UNTIL_RISK = 60;
@@ -33,7 +32,6 @@ public final class LogBound implements Replicas.Observer, DiskListener, RiskSour
     private final HostSettings settings;
     private final SharedLog log;
     private final Replicas replicas;
-    private final DiskListener failures;
     private final AtomicBoolean hasRounds = new AtomicBoolean();
 
     /** The groups that have not got to their last request, so that a blocked one collects no tasks. */
@@ -41,22 +39,10 @@ public final class LogBound implements Replicas.Observer, DiskListener, RiskSour
 
     private volatile List<Risk> risks = List.of();
 
-    /** Creates the listener of the log, which passes a failure on to {@code failures}. */
-    public LogBound(HostSettings settings, SharedLog log, Replicas replicas, DiskListener failures) {
+    public LogBound(HostSettings settings, SharedLog log, Replicas replicas) {
         this.settings = settings;
         this.log = log;
         this.replicas = replicas;
-        this.failures = failures;
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-        failures.failed(cause);
-    }
-
-    @Override
-    public void synced(long nanos) {
-        check();
     }
 
     @Override
@@ -74,7 +60,8 @@ public final class LogBound implements Replicas.Observer, DiskListener, RiskSour
         return log.entryBytes() > settings.maxLogBytes();
     }
 
-    private void check() {
+    /** Call this when the log has grown. */
+    public void check() {
         if (isExceeded() && !replicas.running().isEmpty() && hasRounds.compareAndSet(false, true)) {
             replicas.shared().disk().execute(() -> round(0));
         }

@@ -98,6 +98,9 @@ public record ApplicationSpec(
                 || Settings.OF_HOST.settings().stream().anyMatch(given::has)) {
             throw new BadInputException("hostRoutes(..), host(..) and the limits of a host need groups(..)");
         }
+        if (given.has(Settings.ZONE)) {
+            throw new BadInputException("only a host has a zone: leave it out, or set groups(..)");
+        }
         return new Lone(
                 given.find(Settings.NODE).orElse(given.node()),
                 given.orNull(Settings.STATE_MACHINE),
@@ -113,12 +116,16 @@ public record ApplicationSpec(
             throw new BadInputException("log(..), snapshots(..) and node(..) are for one node:"
                     + " on a host, set them in groups(..) or host(..)");
         }
+        Optional<String> zone = given.find(Settings.ZONE);
         Optional<Long> maxLogBytes = given.find(Settings.HOST_MAX_LOG_BYTES);
-        Consumer<RaftHostBuilder> bound = host -> maxLogBytes.ifPresent(host::maxLogBytes);
+Consumer<RaftHostBuilder> byName = host -> {
+zone.ifPresent(host::zone);
+maxLogBytes.ifPresent(host::maxLogBytes);
+};
         return new Groups(
                 defaults,
                 given.get(Settings.GROUPS),
-                bound.andThen(given.find(Settings.HOST).orElse(host -> {})),
+                given.find(Settings.HOST).map(byName::andThen).orElse(byName),
                 deployment,
                 Settings.OF_HOST.applied(given, HostLimits.builder()).build(),
                 given.orNull(Settings.HOST_ROUTES));
