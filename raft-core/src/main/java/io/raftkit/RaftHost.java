@@ -77,8 +77,8 @@ public final class RaftHost implements AutoCloseable {
         this.settings = settings;
         this.setup = setup;
         this.replicas = new Replicas(settings, ports);
-LogBound logBound = new LogBound(settings, ports.log(), replicas);
-this.nodes = new HostedNodes(logBound::check);
+        LogBound logBound = new LogBound(settings, ports.log(), replicas);
+        this.nodes = new HostedNodes(logBound::check);
         this.placement = new Placement(settings, replicas, this::arriving, ports.directory(), nodes::isDiskFull);
         replicas.observe(nodes);
         replicas.shared().transport().listen(nodes);

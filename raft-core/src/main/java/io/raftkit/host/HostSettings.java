@@ -20,7 +20,13 @@ import java.util.random.RandomGenerator;
  * @param random the source of {@link #newRandom}; not used otherwise, because it is not thread-safe
  */
 public record HostSettings(
-        GroupId deployment, Endpoint self, String zone, RaftConfig config, HostLimits limits, long maxLogBytes, RandomGenerator random) {
+        GroupId deployment,
+        Endpoint self,
+        String zone,
+        RaftConfig config,
+        HostLimits limits,
+        long maxLogBytes,
+        RandomGenerator random) {
     /** The id of the host, and of each of its nodes. */
     public NodeId id() {
         return self.id();

@@ -118,10 +118,10 @@ public record ApplicationSpec(
         }
         Optional<String> zone = given.find(Settings.ZONE);
         Optional<Long> maxLogBytes = given.find(Settings.HOST_MAX_LOG_BYTES);
-Consumer<RaftHostBuilder> byName = host -> {
-zone.ifPresent(host::zone);
-maxLogBytes.ifPresent(host::maxLogBytes);
-};
+        Consumer<RaftHostBuilder> byName = host -> {
+            zone.ifPresent(host::zone);
+            maxLogBytes.ifPresent(host::maxLogBytes);
+        };
         return new Groups(
                 defaults,
                 given.get(Settings.GROUPS),
