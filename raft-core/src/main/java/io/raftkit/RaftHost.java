@@ -93,7 +93,7 @@ public final class RaftHost implements AutoCloseable {
         replicas.shared().transport().listen(missing);
         riskSources.addAll(List.of(replicas.shared(), missing, placement));
         Optional.ofNullable(ports.directory()).ifPresent(riskSources::add);
-        this.steps = new HostSteps(this, replicas, placement);
+        this.steps = new HostSteps(this, replicas, placement, new RecoverySteps(settings, replicas, this::arriving));
     }
 
     /** Creates a builder without settings. */

@@ -312,6 +312,11 @@ public final class RaftCore {
         return server.outbox.hasPendingWrites();
     }
 
+    /** The term of the last entry, in the log or in a snapshot. */
+    public long lastTerm() {
+        return server.log.last().term();
+    }
+
     /** The last entry that this server's disk holds durably, in the log or in a snapshot. */
     public long durableIndex() {
         return server.durableIndex();
@@ -328,6 +333,11 @@ public final class RaftCore {
     /** Reports no application version until {@link Input.VersionReleased}, unless it begins a cluster. Before any step. */
     public void withholdVersion() {
         server.levels.withholdVersion();
+    }
+
+    /** Sets how this server replaces and removes silent members while it leads. Before any step. */
+    public void use(MemberPolicy policy) {
+        server.memberPolicy = policy;
     }
 
     /** Whether this server was told of its removal, and has no later configuration. */

@@ -44,6 +44,7 @@ import org.slf4j.LoggerFactory;
  *   snapshots/
  *   state/                    for a state machine on disk
  *   first-members             see FirstMembers
+ * set-aside/NAME-INCARNATION/ see ClosedReplica.copyAside
  * </pre>
  */
 public final class HostDirectory implements RiskSource {
@@ -70,6 +71,10 @@ public final class HostDirectory implements RiskSource {
     /** The shared log of the module that provides one. */
     public SharedLog log() {
         return provider(SharedLogProvider.class, "raft-storage-mapdb", "log").open(root.resolve("log"));
+    }
+
+    SharedLog logForCopy() {
+        return provider(SharedLogProvider.class, "raft-storage-mapdb", "log").openForCopy(root.resolve("log"));
     }
 
     /** The snapshot stores of the module that provides them. */
@@ -102,6 +107,10 @@ public final class HostDirectory implements RiskSource {
 
     LogBinding binding(GroupId group, Incarnation incarnation) {
         return new LogBinding(of(group, incarnation));
+    }
+
+    Path setAside(GroupId group, Incarnation incarnation) {
+        return root.resolve("set-aside").resolve(group + "-" + incarnation);
     }
 
     Path removedLog(GroupId group) {
@@ -226,7 +235,7 @@ public final class HostDirectory implements RiskSource {
     }
 
     /** Follows no links. */
-    private static void deleteAll(Path directory) throws IOException {
+    static void deleteAll(Path directory) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

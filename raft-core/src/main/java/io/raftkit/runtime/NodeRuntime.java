@@ -189,6 +189,7 @@ public final class NodeRuntime implements AutoCloseable {
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();
+            wired.rejoining().start(log.incarnation());
             watch(wired, loops);
             node = wired;
             Listening.await(settings, ports, wired.peers());
@@ -235,6 +236,7 @@ public final class NodeRuntime implements AutoCloseable {
                 settings.random(),
                 loops.raft().nanoTime());
         core.withholdVersion();
+        core.use(settings.memberPolicy());
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;
     }

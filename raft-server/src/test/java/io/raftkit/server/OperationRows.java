@@ -128,8 +128,8 @@ record OperationRows(AdministeredServers on) {
                         Operation.LIST_GROUPS,
                         "GET /groups?facts=all",
                         hosts -> HostsOfClient.of(hosts).survey()),
-                step(N1, new Step.MarkDrained(false)).refused(FailureCode.INVALID),
-                step(N3, new Step.MarkDrained(false)).refused(FailureCode.INVALID),
+                step(N1, new Step.MarkDrained(false)),
+                step(N3, new Step.MarkDrained(false)),
                 create("twice", 1, 1).refused(FailureCode.INVALID),
                 create("foreign", 1).refused(FailureCode.INVALID),
                 create("b", 1)

@@ -2,6 +2,7 @@ package io.raftkit.cli.cluster;
 
 import io.raftkit.deployment.CreateGroups;
 import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.Survey;
 import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -124,7 +126,7 @@ public final class GroupCommand {
 
     @Command(
             name = "join",
-            description = "Creates a replica of a group on one more host, and waits until it votes.",
+            description = "Creates a replica of a group on one more host, and waits until it votes or is a spare.",
             footer = {"", "Example: raftkit group join orders-7 n4"})
     int join(
             @Mixin ServerOptions on,
@@ -144,9 +146,10 @@ public final class GroupCommand {
             if (isMember) {
                 Joining.awaitReplicas(hosts, List.of(name), host, on::progress);
             }
-            Joining.await(hosts, name, known.get(0), List.of(host), on::progress);
+            new LeaderSteps(hosts, group, on::progress).promoteObserver(host);
+            boolean votes = Joining.await(hosts, name, known.get(0), List.of(host), on::progress);
+            on.done("host " + host + (votes ? " votes" : " is a spare") + " in group " + name);
         }
-        on.done("host " + host + " votes in group " + name);
         return 0;
     }
 
@@ -233,7 +236,8 @@ public final class GroupCommand {
         Deployment after = Joining.awaitReplicas(
                 hosts, groups.stream().map(SurveyedGroup::name).toList(), host, on::progress);
         for (Map.Entry<GroupId, NodeId> each : voting.entrySet()) {
-            if (!isKnownVoter(after.group(each.getKey(), host), host)) {
+            SurveyedGroup group = after.group(each.getKey(), host);
+            if (!isKnownVoter(group, host) && !group.hasSpareOn(host)) {
                 Joining.await(hosts, each.getKey(), each.getValue(), List.of(host), on::progress);
             }
         }
@@ -262,7 +266,11 @@ public final class GroupCommand {
     int move(
             @Mixin ServerOptions on,
             @Parameters(paramLabel = "NAME", description = NAME) GroupId name,
-            @Option(names = "--from", required = true, paramLabel = "HOST", description = "The host that has it.")
+            @Option(
+                            names = "--from",
+                            required = true,
+                            paramLabel = "HOST",
+                            description = "Its host, which may be dead.")
                     NodeId from,
             @Option(
                             names = "--to",
@@ -270,14 +278,24 @@ public final class GroupCommand {
                             paramLabel = "HOST",
                             description = "The id of the host that gets it, or ID=HOST:PORT.")
                     String to)
-            throws IOException {
+            throws IOException, InterruptedException {
         try (HostsAccess hosts = on.hosts()) {
-            SurveyedGroup group = new Deployment(hosts.survey()).group(name, from);
+            Survey survey = hosts.survey();
+            SurveyedGroup group = new Deployment(survey).group(name, from);
             if (!group.members().contains(from) && !group.replicas().containsKey(from)) {
                 throw new IOException("host " + from + " has no replica of group " + name + ", whose members are "
                         + Deployment.names(group.members()));
             }
-            hosts.move(name, from, to, () -> on.progress("waiting until " + to + " has caught up"));
+            try {
+                hosts.move(name, from, to, () -> on.progress("waiting until " + to + " has caught up"));
+            } catch (IOException e) { // another host may reach a source that this command does not
+                if (survey.hosts().containsKey(from)) {
+                    throw e;
+                }
+                on.progress(e.getMessage() + "; the leader moves the group without " + from);
+                new LeaderSteps(hosts, group, on::progress).replace(from, to, survey);
+                on.progress("if " + from + " returns, run 'raftkit host clean " + from + "'");
+            }
         }
         on.done("group " + name + " has moved from " + from + " to " + to);
         return 0;
@@ -289,6 +307,7 @@ public final class GroupCommand {
             footer = {"", "Example: raftkit group remove orders-7 --yes"})
     int remove(
             @Mixin ServerOptions on,
+            @Mixin LostHosts lost,
             @Parameters(paramLabel = "NAME", description = NAME) GroupId name,
             @Option(names = "--host", paramLabel = "HOST", description = "Only this host's replica. The members stay.")
                     @Nullable
@@ -304,6 +323,10 @@ public final class GroupCommand {
                 throw new IOException(
                         "nothing was changed, because " + Deployment.names(down) + " would keep the group:"
                                 + " repeat this when all members answer, or remove each other replica with --host");
+            }
+            Optional<String> doubt = lost.doubt(deployment.survey());
+            if (only == null && doubt.isPresent()) {
+                throw new IOException("nothing was changed: " + doubt.get());
             }
             Set<NodeId> all = new TreeSet<>(group.members());
             all.addAll(group.hosts());

@@ -51,6 +51,13 @@ final class HostsSummary {
         List<Risk> allRisks = survey.hosts().values().stream()
                 .flatMap(host -> host.context().risks().stream())
                 .toList();
+        WorkingVoters.of(survey).values().stream()
+                .mapToInt(WorkingVoters::toleratedFailures)
+                .min()
+                .ifPresent(least -> {
+                    document.put("toleratedFailures", least);
+                    hosts.annotate("  (the weakest group " + WorkingVoters.text(least) + ")");
+                });
         hosts.annotate(VersionSummary.ofHosts(document.path("hosts")) + RiskSummary.note(allRisks));
         document.set("troubled", json(deployment, troubled));
         options.print(document, hosts);
@@ -60,7 +67,6 @@ final class HostsSummary {
                 + (troubled.isEmpty() ? "none" : troubled.size()) + " with trouble"
                 + (degraded == 0 ? "" : ", " + degraded + " with a member that does not answer"));
         if (!troubled.isEmpty()) {
-            options.progress("");
             table(deployment, troubled.subList(0, Math.min(troubled.size(), MAX_GROUPS)))
                     .toString()
                     .lines()

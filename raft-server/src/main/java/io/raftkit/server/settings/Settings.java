@@ -58,6 +58,12 @@ public final class Settings {
             named(Setting.of("joinAs", Suffrage.class).orElse(Suffrage.LEARNER), "an observer never becomes a voter");
     public static final Setting<Boolean> NEVER_BOOTSTRAP =
             flag("neverBootstrap", "never begins an empty cluster; set it after the first start");
+    public static final Setting<Integer> KEEP_VOTERS = named(
+            Setting.of("keepVoters", Integer.class), "the number of voters; further members that join are spares");
+    public static final Setting<Duration> REPLACE_AFTER =
+            named(Setting.of("replaceAfter", Duration.class), "the silence after which a spare replaces a voter");
+    public static final Setting<Duration> REMOVE_AFTER =
+            named(Setting.of("removeAfter", Duration.class), "the silence after which a non-voter is removed");
     public static final Setting<HostPort> ADDRESS =
             named(text("address").as(Addresses::parse), "host:port of a node that joins");
     public static final Setting<HostPort> LISTEN =
@@ -128,6 +134,7 @@ public final class Settings {
     public static final Setting<Boolean> OPEN_HTTP = flag("openHttp", "HTTP without a token from anywhere");
     public static final Setting<Boolean> OPEN_ADMIN = flag("openAdmin", "administration without a token on loopback");
     public static final Setting<Boolean> OPEN_JOIN = flag("openJoin", "joining without a token");
+    public static final Setting<Boolean> REJOIN = flag("rejoin", "a removed node joins again like a new one");
     public static final Setting<Boolean> SEPARATE_TOKENS =
             flag("separateTokens", "tokens in code protect only the client port");
     public static final Setting<Boolean> HASH_IN_TOKENS =
