@@ -100,6 +100,7 @@ public record ApplicationSpec(
         }
         if (given.has(Settings.HOST_ROUTES)
                 || given.has(Settings.HOST)
+                || given.has(Settings.HOST_MAX_LOG_BYTES)
                 || Settings.OF_HOST.settings().stream().anyMatch(given::has)) {
             throw new BadInputException("hostRoutes(..), host(..) and the limits of a host need groups(..)");
         }
@@ -122,11 +123,15 @@ public record ApplicationSpec(
                     + " on a host, set them in groups(..) or host(..)");
         }
         Optional<String> zone = given.find(Settings.ZONE);
-        Consumer<RaftHostBuilder> inZone = host -> zone.ifPresent(host::zone);
+        Optional<Long> maxLogBytes = given.find(Settings.HOST_MAX_LOG_BYTES);
+        Consumer<RaftHostBuilder> byName = host -> {
+            zone.ifPresent(host::zone);
+            maxLogBytes.ifPresent(host::maxLogBytes);
+        };
         return new Groups(
                 defaults,
                 given.get(Settings.GROUPS),
-                given.find(Settings.HOST).map(inZone::andThen).orElse(inZone),
+                given.find(Settings.HOST).map(byName::andThen).orElse(byName),
                 deployment,
                 Settings.OF_HOST.applied(given, HostLimits.builder()).build(),
                 given.orNull(Settings.HOST_ROUTES));
