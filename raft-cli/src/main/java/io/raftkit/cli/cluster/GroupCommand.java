@@ -284,13 +284,11 @@ public final class GroupCommand {
                 throw new IOException("host " + from + " has no replica of group " + name + ", whose members are "
                         + Deployment.names(group.members()));
             }
-            try {
+            boolean areHostsOld = group.configuration().clusterId().equals(ClusterId.NONE);
+            if (survey.hosts().containsKey(from) || areHostsOld) {
                 hosts.move(name, from, to, () -> on.progress("waiting until " + to + " has caught up"));
-            } catch (IOException e) { // another host may reach a source that this command does not
-                if (survey.hosts().containsKey(from)) {
-                    throw e;
-                }
-                on.progress(e.getMessage() + "; the leader moves the group without " + from);
+            } else {
+                on.progress("host " + from + " does not answer: the leader moves the group without it");
                 new LeaderSteps(hosts, group, on::progress).replace(from, to, survey);
                 on.progress("if " + from + " returns, run 'raftkit host clean " + from + "'");
             }

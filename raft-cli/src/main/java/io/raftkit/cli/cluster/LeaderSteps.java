@@ -43,7 +43,7 @@ record LeaderSteps(HostsAccess hosts, SurveyedGroup group, Consumer<String> prog
     private void run(Step step, NodeId target) throws IOException, InterruptedException {
         NodeId asked = group.leader()
                 .or(() -> group.members().stream()
-                        .filter(group.replicas()::containsKey)
+                        .filter(id -> group.replicas().containsKey(id))
                         .findFirst())
                 .orElseThrow(() -> new IOException("no member of group " + group.name() + " answers"));
         CompletableFuture<Void> done = hosts.forJobs().run(asked, step);

@@ -32,7 +32,7 @@ final class ProvisionalReplicas {
     /** This host has offered a replica to a move. A repeated move takes over from the earlier one. */
     void offered(Order order, Incarnation replica) {
         Watch present = byGroup.get(order.group());
-        boolean isNew = present != null && present.order.target().incarnation().equals(replica)
+        boolean isNew = (present != null && present.order.target().incarnation().equals(replica))
                 ? present.hasFailed && present.order.number() != order.number()
                 : order.isProvisional();
         if (isNew) {
