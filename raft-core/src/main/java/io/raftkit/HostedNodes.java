@@ -27,6 +27,17 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean isDiskFull;
 
+    private final Runnable afterSync;
+
+    HostedNodes(Runnable afterSync) {
+        this.afterSync = afterSync;
+    }
+
+    @Override
+    public void synced(long nanos) {
+        afterSync.run();
+    }
+
     Optional<RaftNode> node(GroupId group) {
         return Optional.ofNullable(nodes.get(group));
     }

@@ -8,6 +8,7 @@ import io.raftkit.host.GroupPlan;
 import io.raftkit.host.HostPorts;
 import io.raftkit.host.HostRisks;
 import io.raftkit.host.HostSettings;
+import io.raftkit.host.LogBound;
 import io.raftkit.host.MissingReplicas;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
@@ -62,7 +63,7 @@ public final class RaftHost implements AutoCloseable {
 
     private final HostSettings settings;
     private final @Nullable Consumer<GroupBuilder> setup;
-    private final HostedNodes nodes = new HostedNodes();
+    private final HostedNodes nodes;
     private final Replicas replicas;
     private final Placement placement;
     private final ClientPorts clientPorts;
@@ -76,9 +77,13 @@ public final class RaftHost implements AutoCloseable {
         this.settings = settings;
         this.setup = setup;
         this.replicas = new Replicas(settings, ports);
+        LogBound logBound = new LogBound(settings, ports.log(), replicas);
+        this.nodes = new HostedNodes(logBound::check);
         this.placement = new Placement(settings, replicas, this::arriving, ports.directory(), nodes::isDiskFull);
         replicas.observe(nodes);
         replicas.shared().transport().listen(nodes);
+        replicas.observe(logBound);
+        riskSources.add(logBound);
         this.clientPorts = new ClientPorts(settings.id(), replicas.shared().transport());
         replicas.shared().transport().listen(clientPorts);
         this.missing = new MissingReplicas(settings, replicas);

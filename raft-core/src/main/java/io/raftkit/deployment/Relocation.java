@@ -7,7 +7,6 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Suffrage;
 import java.util.Collection;
 import java.util.List;
@@ -71,8 +70,15 @@ final class Relocation {
         return voters.stream().filter(id -> !id.equals(host)).toList();
     }
 
+    /** If no replica knows a configuration: whether one waits for the host, or does not run and cannot tell. */
     boolean isMember(NodeId host) {
-        return configuration.concerns(host);
+        if (!configuration.members().isEmpty()) {
+            return configuration.concerns(host);
+        }
+        return group.replicas().values().stream()
+                .anyMatch(replica -> replica.status() == null
+                        || replica.firstMembers().stream()
+                                .anyMatch(each -> each.id().equals(host)));
     }
 
     boolean isOn(NodeId host) {
@@ -88,22 +94,16 @@ final class Relocation {
                         || configuration.isOf(host, replica.incarnation()));
     }
 
+    boolean awaitsVote(NodeId host) {
+        return isLearner(host) && !group.hasSpareOn(host);
+    }
+
     boolean isLearner(NodeId host) {
         return configuration.member(host).map(Member::suffrage).orElse(null) == Suffrage.LEARNER;
     }
 
-    /** Whether a leader of the latest term has committed the configuration, and that is not joint. */
     boolean isSettled() {
-        NodeStatus leader = group.leader()
-                .map(group.replicas()::get)
-                .map(ReplicaFacts::status)
-                .orElse(null);
-        return leader != null
-                && !configuration.isJoint()
-                && leader.commitIndex() >= leader.configurationIndex()
-                && group.replicas().values().stream()
-                        .map(ReplicaFacts::status)
-                        .noneMatch(each -> each != null && isMember(each.id()) && each.term() > leader.term());
+        return group.isSettled();
     }
 
     /** Whether the members can be changed now. If not, the plan says why. */
@@ -117,7 +117,8 @@ final class Relocation {
             plan.block(
                     name(),
                     "no majority of the voters answers with a replica: start their hosts, or if those"
-                            + " are lost for good, run 'raftkit group recover --lost HOST,..'");
+                            + " are lost for good, run 'raftkit group recover --lost HOST,..'."
+                            + " The rest of a deleted group needs 'raftkit group remove NAME --host HOST'");
         } else if (!isSettled()) {
             plan.await(name(), group.leader().isEmpty() ? "it has no leader" : "its leader or members are changing");
         } else {

@@ -37,6 +37,20 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
                 .orElseGet(() -> new Configuration(cluster, List.of()));
     }
 
+    /** Whether a leader of the latest term has committed the configuration, and that is not joint. */
+    boolean isSettled() {
+        Configuration configuration = configuration();
+        NodeStatus leader =
+                leader().map(id -> replicas.get(id)).map(ReplicaFacts::status).orElse(null);
+        return leader != null
+                && !configuration.isJoint()
+                && leader.commitIndex() >= leader.configurationIndex()
+                && replicas.values().stream()
+                        .map(ReplicaFacts::status)
+                        .noneMatch(each ->
+                                each != null && configuration.concerns(each.id()) && each.term() > leader.term());
+    }
+
     /** Whether this group was recovered or restored from the other. False both ways if the ids do not prove it. */
     public boolean supersedes(SurveyedGroup other) {
         return name.equals(other.name) && Lineage.supersedes(cluster, other.cluster);
@@ -71,5 +85,11 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
 
     private Stream<NodeStatus> statuses() {
         return replicas.values().stream().map(ReplicaFacts::status).filter(Objects::nonNull);
+    }
+
+    /** Whether the host's replica is a spare that works, so that no command should wait for its vote. */
+    public boolean hasSpareOn(NodeId host) {
+        ReplicaFacts replica = replicas.get(host);
+        return replica != null && replica.isSpare() && replica.problem().isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkit.runtime;
 
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
@@ -8,6 +9,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Suffrage;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
@@ -17,6 +19,7 @@ import io.raftkit.spi.NodeObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,12 +79,25 @@ public final class NodeMonitor {
         return settings.levels();
     }
 
+    public boolean isSpareIn(Configuration configuration) {
+        return settings.memberPolicy().freePlaces(configuration) <= 0
+                && configuration
+                        .member(id())
+                        .filter(self -> self.suffrage() == Suffrage.LEARNER)
+                        .isPresent();
+    }
+
     /** See {@code RaftNode.health}. */
     public NodeHealth health() {
         NodeComponent started = node.get();
         return started == null
                 ? new NodeHealth(false, false, Duration.ZERO, settings + " is not started", NodeHealth.Cause.STOPPED)
                 : started.healthCheck().of(started.status());
+    }
+
+    /** See {@code RaftNode.toleratedFailures}. */
+    public OptionalInt toleratedFailures() {
+        return started().gauges().toleratedFailures(status(), health());
     }
 
     /** See {@code RaftNode.risks}. */

@@ -31,6 +31,7 @@ import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.Transport;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -112,6 +113,15 @@ public final class NodeRuntime implements AutoCloseable {
                 : CompletableFuture.completedFuture(0L);
     }
 
+    /** Drops the log up to an applied entry, as far as that is cheap. Runs {@code begun} when the node gets to it. */
+    public void shortenLog(long upTo, Runnable begun) {
+        NodeComponent started = Objects.requireNonNull(node);
+        started.loops().apply().execute(early.lifecycle().guard(() -> {
+            begun.run();
+            started.snapshotTaker().shortenLog(upTo);
+        }));
+    }
+
     /** Whether the caller is the state machine, a callback or the listener of this node. */
     public boolean isOwnThread() {
         return sessions.isOwnThread() || early.reporter().loop().isCurrentThread();
@@ -179,6 +189,7 @@ public final class NodeRuntime implements AutoCloseable {
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();
+            wired.rejoining().start(log.incarnation());
             watch(wired, loops);
             node = wired;
             Listening.await(settings, ports, wired.peers());
@@ -225,6 +236,7 @@ public final class NodeRuntime implements AutoCloseable {
                 settings.random(),
                 loops.raft().nanoTime());
         core.withholdVersion();
+        core.use(settings.memberPolicy());
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;
     }

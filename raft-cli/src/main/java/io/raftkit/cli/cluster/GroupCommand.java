@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -125,7 +126,7 @@ public final class GroupCommand {
 
     @Command(
             name = "join",
-            description = "Creates a replica of a group on one more host, and waits until it votes.",
+            description = "Creates a replica of a group on one more host, and waits until it votes or is a spare.",
             footer = {"", "Example: raftkit group join orders-7 n4"})
     int join(
             @Mixin ServerOptions on,
@@ -146,9 +147,9 @@ public final class GroupCommand {
                 Joining.awaitReplicas(hosts, List.of(name), host, on::progress);
             }
             new LeaderSteps(hosts, group, on::progress).promoteObserver(host);
-            Joining.await(hosts, name, known.get(0), List.of(host), on::progress);
+            boolean votes = Joining.await(hosts, name, known.get(0), List.of(host), on::progress);
+            on.done("host " + host + (votes ? " votes" : " is a spare") + " in group " + name);
         }
-        on.done("host " + host + " votes in group " + name);
         return 0;
     }
 
@@ -235,7 +236,8 @@ public final class GroupCommand {
         Deployment after = Joining.awaitReplicas(
                 hosts, groups.stream().map(SurveyedGroup::name).toList(), host, on::progress);
         for (Map.Entry<GroupId, NodeId> each : voting.entrySet()) {
-            if (!isKnownVoter(after.group(each.getKey(), host), host)) {
+            SurveyedGroup group = after.group(each.getKey(), host);
+            if (!isKnownVoter(group, host) && !group.hasSpareOn(host)) {
                 Joining.await(hosts, each.getKey(), each.getValue(), List.of(host), on::progress);
             }
         }
@@ -303,6 +305,7 @@ public final class GroupCommand {
             footer = {"", "Example: raftkit group remove orders-7 --yes"})
     int remove(
             @Mixin ServerOptions on,
+            @Mixin LostHosts lost,
             @Parameters(paramLabel = "NAME", description = NAME) GroupId name,
             @Option(names = "--host", paramLabel = "HOST", description = "Only this host's replica. The members stay.")
                     @Nullable
@@ -318,6 +321,10 @@ public final class GroupCommand {
                 throw new IOException(
                         "nothing was changed, because " + Deployment.names(down) + " would keep the group:"
                                 + " repeat this when all members answer, or remove each other replica with --host");
+            }
+            Optional<String> doubt = lost.doubt(deployment.survey());
+            if (only == null && doubt.isPresent()) {
+                throw new IOException("nothing was changed: " + doubt.get());
             }
             Set<NodeId> all = new TreeSet<>(group.members());
             all.addAll(group.hosts());

@@ -65,6 +65,9 @@ public record ApplicationSpec(
         Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
         Optional<Boolean> holds = given.find(Settings.HOLD_VERSION);
         Optional<Boolean> outvotes = given.find(Settings.OUTVOTE_REPLICAS);
+        Optional<Integer> keepVoters = given.find(Settings.KEEP_VOTERS);
+        Optional<Duration> replaceAfter = given.find(Settings.REPLACE_AFTER);
+        Optional<Duration> removeAfter = given.find(Settings.REMOVE_AFTER);
         boolean neverBootstraps = !given.get(Settings.IN_MEMORY) && given.get(Settings.NEVER_BOOTSTRAP);
         if (neverBootstraps) {
             given.node().neverBootstrap();
@@ -73,6 +76,9 @@ public record ApplicationSpec(
             if (neverBootstraps) {
                 group.neverBootstrap();
             }
+            keepVoters.ifPresent(group::keepVoters);
+            replaceAfter.ifPresent(group::replaceAfter);
+            removeAfter.ifPresent(group::removeAfter);
             holds.ifPresent(group::holdVersion);
             outvotes.ifPresent(group::outvoteReplicas);
             linger.ifPresent(group::linger);
@@ -94,6 +100,7 @@ public record ApplicationSpec(
         }
         if (given.has(Settings.HOST_ROUTES)
                 || given.has(Settings.HOST)
+                || given.has(Settings.HOST_MAX_LOG_BYTES)
                 || Settings.OF_HOST.settings().stream().anyMatch(given::has)) {
             throw new BadInputException("hostRoutes(..), host(..) and the limits of a host need groups(..)");
         }
@@ -116,11 +123,15 @@ public record ApplicationSpec(
                     + " on a host, set them in groups(..) or host(..)");
         }
         Optional<String> zone = given.find(Settings.ZONE);
-        Consumer<RaftHostBuilder> inZone = host -> zone.ifPresent(host::zone);
+        Optional<Long> maxLogBytes = given.find(Settings.HOST_MAX_LOG_BYTES);
+        Consumer<RaftHostBuilder> byName = host -> {
+            zone.ifPresent(host::zone);
+            maxLogBytes.ifPresent(host::maxLogBytes);
+        };
         return new Groups(
                 defaults,
                 given.get(Settings.GROUPS),
-                given.find(Settings.HOST).map(inZone::andThen).orElse(inZone),
+                given.find(Settings.HOST).map(byName::andThen).orElse(byName),
                 deployment,
                 Settings.OF_HOST.applied(given, HostLimits.builder()).build(),
                 given.orNull(Settings.HOST_ROUTES));

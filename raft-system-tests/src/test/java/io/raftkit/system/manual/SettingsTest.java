@@ -102,10 +102,12 @@ class SettingsTest {
     void serverTakesTheListedSettingsByNameAndNoOthers() throws Exception {
         Set<String> listed = new TreeSet<>(
                 List.of("linger", "newestFeatures", "applicationVersion", "holdVersion", "outvoteReplicas"));
+        listed.addAll(List.of("keepVoters", "replaceAfter", "removeAfter"));
         for (String heading : List.of("Server", "Node", "Network", "Log on disk", "Snapshots on disk")) {
             listed.addAll(new SettingsTable(heading).names());
         }
         new SettingsTable("Host limits").names().forEach(name -> listed.add("host" + name));
+        listed.add("hostMaxLogBytes");
         listed.addAll(List.of("data", "config", "addr")); // aliases
         listed.removeAll(Set.of("tls", "volumes")); // objects, not texts
 
