@@ -13,6 +13,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,7 +148,22 @@ public class ServerOptions {
             Path key = tls.key == null ? tls.certificate : tls.key;
             options = options.tls(nameIn(tls.certificate), TlsOptions.pem(tls.certificate, key, trust));
         }
+        if (tls == null && !clients.isPlainText) {
+            clients.servers.stream().filter(each -> !each.contains("=")).forEach(this::requireLoopback);
+        }
         return RaftClient.connect(options, clients.servers.toArray(String[]::new));
+    }
+
+    /** The client would refuse each connection to another machine. This was wrong usage before 0.4.0, too. */
+    private void requireLoopback(String address) {
+        HostPort port = HostPort.parse(address);
+        InetAddress literal = port.toSocketAddress().getAddress();
+        if (!(literal == null ? port.host().equals("localhost") : literal.isLoopbackAddress())) {
+            throw new ParameterException(
+                    Objects.requireNonNull(command).commandLine(),
+                    "--client " + address + " needs --tls-cert or --plain-text; without them, expected id=address"
+                            + " or a loopback address, on this machine");
+        }
     }
 
     /** The first DNS name in a certificate, which may follow its key in the file. */
