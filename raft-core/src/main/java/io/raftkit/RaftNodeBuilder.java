@@ -137,9 +137,9 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * How long a learner or observer must be silent until the leader removes it, so that it holds back no version. With
+     * How long a spare or observer must be silent until the leader removes it, so that it holds back no version. With
      * the default, zero, only {@linkplain #keepVoters spares} are removed: after a day, or when a version waits only
-     * for silent ones. Voters are never removed. The leader waits for two election timeouts at least.
+     * for silent ones. Voters and other learners stay. The leader waits for two election timeouts at least.
      */
     public RaftNodeBuilder removeAfter(Duration value) {
         memberPolicy = memberPolicy.withRemoveAfter(value);

@@ -1,6 +1,8 @@
 package io.raftkit.consensus;
 
 import io.raftkit.model.Configuration;
+import io.raftkit.model.Member;
+import io.raftkit.model.Suffrage;
 import java.time.Duration;
 
 /**
@@ -8,7 +10,7 @@ import java.time.Duration;
  *
  * @param keepVoters the number of voters beyond which learners stay spares; 0 for no limit and no swaps
  * @param replaceAfter the silence after which a voter is swapped with a spare
- * @param removeAfter the silence after which any member without a vote is removed; zero if not set
+ * @param removeAfter the silence after which a spare or an observer is removed; zero if not set
  */
 public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration removeAfter) {
     private static final Duration LONGEST = Duration.ofDays(36_500);
@@ -32,6 +34,16 @@ public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration remov
     /** How many learners may become voters without a swap; negative if there are too many voters. */
     public int freePlaces(Configuration configuration) {
         return keepVoters > 0 ? keepVoters - configuration.voters().size() : Integer.MAX_VALUE;
+    }
+
+    /** Whether the member is a learner for which no place is free. */
+    public boolean isSpare(Member member, Configuration configuration) {
+        return member.suffrage() == Suffrage.LEARNER && freePlaces(configuration) <= 0;
+    }
+
+    /** Whether silence may end a membership. Another learner may be a voter that has lost its data, and is needed. */
+    public boolean isDispensable(Member member, Configuration configuration) {
+        return member.suffrage() == Suffrage.OBSERVER || isSpare(member, configuration);
     }
 
     public MemberPolicy withKeepVoters(int value) {

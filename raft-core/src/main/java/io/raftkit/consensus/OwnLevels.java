@@ -1,7 +1,9 @@
 package io.raftkit.consensus;
 
 import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
+import java.util.List;
 
 /** The levels that a server supports, and those that it lets come into force. */
 final class OwnLevels {
@@ -12,6 +14,8 @@ final class OwnLevels {
 
     /** Lacks the application version while that is withheld. */
     private Levels declared;
+
+    private List<NodeId> awaited = List.of();
 
     OwnLevels(Levels supported) {
         this.supported = supported;
@@ -32,6 +36,15 @@ final class OwnLevels {
 
     void releaseVersion() {
         declared = supported;
+    }
+
+    /** See {@link RaftCore#awaitDeclarations}. */
+    List<NodeId> awaited() {
+        return awaited;
+    }
+
+    void await(List<NodeId> members) {
+        awaited = members;
     }
 
     static boolean isDeclaration(Proposal proposal) {

@@ -340,6 +340,11 @@ public final class RaftCore {
         server.memberPolicy = policy;
     }
 
+    /** Names the members that this server's version or shapes wait for. Levels show no shapes and no held version. */
+    public void awaitDeclarations(List<NodeId> members) {
+        server.levels.await(members);
+    }
+
     /** Whether this server was told of its removal, and has no later configuration. */
     public boolean knowsItsRemoval() {
         return server.knowsItsRemoval();

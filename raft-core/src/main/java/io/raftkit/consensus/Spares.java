@@ -101,26 +101,28 @@ final class Spares {
 
     /** The members without a vote that are to be removed. */
     private List<Member> gone(long ahead) {
+        Configuration current = server.configuration();
         if (!policy.removeAfter().isZero()) {
-            return members(member -> !member.isVoter() && silences.reaches(member.id(), policy.removeAfter(), ahead));
+            return members(member -> policy.isDispensable(member, current)
+                    && silences.reaches(member.id(), policy.removeAfter(), ahead));
         }
-        if (!keepsVoters()) {
-            return List.of();
-        }
-        List<Member> silent =
-                members(member -> isLearner(member) && silences.reaches(member.id(), policy.replaceAfter(), ahead));
+        List<Member> silent = members(member ->
+                policy.isSpare(member, current) && silences.reaches(member.id(), policy.replaceAfter(), ahead));
         return silent.stream()
                 .filter(spare ->
-                        holdsBackLevels(spare, silent) || silences.reaches(spare.id(), KEEP_SILENT_SPARE, ahead))
+                        holdsBackVersion(spare, silent) || silences.reaches(spare.id(), KEEP_SILENT_SPARE, ahead))
                 .toList();
     }
 
     /** A member that was added and has never connected keeps its time to start. */
-    private boolean holdsBackLevels(Member spare, List<Member> silent) {
-        Levels ofOthers = followers.understoodBy(
-                id -> silent.stream().noneMatch(member -> member.id().equals(id)));
+    private boolean holdsBackVersion(Member spare, List<Member> silent) {
+        List<NodeId> ids = silent.stream().map(Member::id).toList();
+        Levels ofOthers = followers.understoodBy(id -> !ids.contains(id));
+        List<NodeId> awaited = server.levels.awaited();
+        boolean holdsBackDeclaration = awaited.contains(spare.id()) && ids.containsAll(awaited);
         return !spare.incarnation().equals(Incarnation.UNKNOWN)
-                && !followers.understoodBy(spare.id()::equals).covers(ofOthers);
+                && (holdsBackDeclaration
+                        || !followers.understoodBy(spare.id()::equals).covers(ofOthers));
     }
 
     private static boolean isLearner(Member member) {

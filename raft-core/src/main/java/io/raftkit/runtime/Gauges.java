@@ -106,6 +106,7 @@ final class Gauges {
         uncommittedBytes = core.uncommittedBytes();
         List<RaftCore.Replica> replicas = core.followers();
         memberRisks.measure(status.configuration().levels(), replicas, now);
+        core.awaitDeclarations(memberRisks.awaited(status));
         measured = new Measured(
                 now,
                 replicas.stream().map(each -> follower(each, lastIndex, now)).toList(),

@@ -5,6 +5,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -108,6 +109,24 @@ final class MemberRisks {
         return risks;
     }
 
+    /** The members whose declarations a leader with spares waits for. */
+    List<NodeId> awaited(NodeStatus status) {
+        boolean removesSpares = status.isLeader() && settings.memberPolicy().keepVoters() > 0;
+        return removesSpares ? rollout.awaited(status.configuration()) : List.of();
+    }
+
+    /** Every member checks this, because the leader may be the one that lacks the setting. */
+    Optional<Risk> surplusVoters(Configuration configuration) {
+        if (settings.memberPolicy().freePlaces(configuration) >= 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new Risk(
+                Risk.Kind.SETUP,
+                "the cluster has " + configuration.voters().size() + " voters, but keepVoters is "
+                        + settings.memberPolicy().keepVoters()
+                        + ": give all members the same number, then remove the surplus voters and add them again"));
+    }
+
     /** Names the members without a vote that are gone, if the application's version waits for them alone. */
     Optional<String> goneHolders(Configuration configuration, Supplier<List<NodeGauges.Follower>> followers) {
         Hold present = hold;
@@ -124,11 +143,13 @@ final class MemberRisks {
             return Optional.empty();
         }
         Duration limit = settings.memberPolicy().removeAfter();
+        boolean areRemoved = !limit.isZero()
+                && holders.ofApplication().stream()
+                        .flatMap(id -> configuration.member(id).stream())
+                        .allMatch(member -> settings.memberPolicy().isDispensable(member, configuration));
         return Optional.of("application version " + holders.highest().application() + " waits for the silent members "
                 + holders.ofApplication()
-                + (limit.isZero()
-                        ? ": start or remove them"
-                        : ", which are removed after " + limit.toSeconds() + " s"));
+                + (areRemoved ? ", which are removed after " + limit.toSeconds() + " s" : ": start or remove them"));
     }
 
     /** A member with {@code newestFeatures} answers like an earlier release, so only silence shows a stuck level. */

@@ -9,7 +9,6 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
-import io.raftkit.model.Suffrage;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
@@ -80,11 +79,10 @@ public final class NodeMonitor {
     }
 
     public boolean isSpareIn(Configuration configuration) {
-        return settings.memberPolicy().freePlaces(configuration) <= 0
-                && configuration
-                        .member(id())
-                        .filter(self -> self.suffrage() == Suffrage.LEARNER)
-                        .isPresent();
+        return configuration
+                .member(id())
+                .filter(self -> settings.memberPolicy().isSpare(self, configuration))
+                .isPresent();
     }
 
     /** See {@code RaftNode.health}. */

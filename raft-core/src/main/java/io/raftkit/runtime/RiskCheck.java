@@ -74,6 +74,7 @@ final class RiskCheck {
         if (status.isLeader() && early.lifecycle().isRunning()) {
             risks.addAll(members.of(status.configuration(), gauges.followers()));
         }
+        members.surplusVoters(status.configuration()).ifPresent(risks::add);
         if (settings.levels().features() < Levels.NEWEST) {
             risks.add(ownHold(status.configuration().levels().features()));
         }

@@ -11,6 +11,7 @@ import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SparesTest {
     private static final List<String> FIRST = List.of("n1", "n2", "n3");
@@ -123,11 +126,12 @@ class SparesTest {
         assertThat(members()).isIn("n1 n2 n4 (n5)", "n1 n2 (n4) n5");
     }
 
-    @Test
-    void deadSpareIsRemovedOnceAVersionWaitsOnlyForIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deadSpareIsRemovedOnceAVersionWaitsOnlyForIt(boolean isHeld) {
         begin("n4");
         stopFor("n3", 11);
-        settings = node -> node.keepVoters(3).applicationVersion(2);
+        settings = node -> node.keepVoters(3).applicationVersion(2).holdVersion(isHeld);
         for (String id : List.of("n1", "n2", "n4")) {
             assertThat(members()).isEqualTo("n1 n2 (n3) n4");
             cluster.stop(id);
@@ -136,6 +140,9 @@ class SparesTest {
         }
 
         assertThat(members()).isEqualTo("n1 n2 n4");
+        if (isHeld) {
+            cluster.get(cluster.leader().confirmVersion(2));
+        }
         assertThat(configuration().levels().application()).isEqualTo(2);
     }
 
@@ -149,6 +156,36 @@ class SparesTest {
 
         cluster.pass(ofSeconds(2));
         assertThat(members()).isEqualTo("n1 n2 n3 n4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void silentLearnerWhosePlaceIsFreeStaysAndGetsItsVoteBack(int keepVoters) {
+        settings = node -> node.keepVoters(keepVoters).removeAfter(ofSeconds(5));
+        begin();
+        stopFor("n3", 2);
+        Member learner = configuration().member(NodeId.of("n3")).orElseThrow().with(Suffrage.LEARNER);
+        cluster.get(cluster.leader().administration().changeMembers(now -> now.with(learner)));
+        cluster.pass(ofSeconds(10));
+
+        start("n3");
+
+        assertThat(members()).isEqualTo("n1 n2 n3");
+    }
+
+    @Test
+    void followerReportsThatALeaderWithoutTheSettingHasPromotedTooMany() {
+        settings = node -> node;
+        begin();
+        settings = node -> node.keepVoters(3);
+        start("n4");
+
+        assertThat(cluster.node("n4").risks())
+                .anyMatch(risk -> risk.description().contains("has 4 voters"));
+        cluster.get(cluster.leader().administration().changeMembers(now -> now.without(NodeId.of("n3"))));
+        cluster.pass(ofSeconds(1));
+        assertThat(cluster.node("n4").risks())
+                .noneMatch(risk -> risk.description().contains("keepVoters"));
     }
 
     @Test

@@ -219,6 +219,11 @@ public final class Rollout {
         return isHeld && hasCaughtUp() && isAheadOf(configuration);
     }
 
+    /** The members that have not declared this node's version and shapes; none if those are in force. */
+    public List<NodeId> awaited(Configuration configuration) {
+        return isAheadOf(configuration) ? view.all().lacking(own::equals, configuration) : List.of();
+    }
+
     /** What this node's version waits for, unless the leader reports that. */
     public Optional<Risk> risk(Configuration configuration) {
         Declarations all = view.all();
@@ -232,7 +237,7 @@ public final class Rollout {
                             + " (holdVersion): run 'raftkit version confirm " + own.version()
                             + "' once you need no way back"));
         }
-        List<NodeId> others = all.lacking(own::equals, configuration);
+        List<NodeId> others = awaited(configuration);
         return own.version() > configuration.levels().application() || others.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Risk(

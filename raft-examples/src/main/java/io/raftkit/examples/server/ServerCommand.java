@@ -147,7 +147,7 @@ public final class ServerCommand implements Callable<Integer> {
     @Option(
             names = "--remove-after",
             paramLabel = "TIME",
-            description = "The silence after which a member without a vote is removed.")
+            description = "The silence after which a spare or an observer is removed.")
     private @Nullable String removeAfter;
 
     @Mixin
