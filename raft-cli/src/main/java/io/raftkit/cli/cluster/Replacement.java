@@ -24,6 +24,9 @@ final class Replacement {
     /** A leader reports an empty disk after an election timeout. */
     private static final int POLLS_TO_SEE_LOSS = 60;
 
+    /** A learner that serves gets a free place within a few heartbeats. */
+    private static final int POLLS_TO_SEE_SPARE = 5;
+
     private static final Set<FailureCode> PASSING =
             Set.of(FailureCode.CONFLICT, FailureCode.UNAVAILABLE, FailureCode.NOT_LOST);
 
@@ -93,6 +96,7 @@ final class Replacement {
         say("waiting until node " + member.id() + " votes");
         boolean wasMember = false; // the server may lag behind the leader
         boolean takesSteps = true;
+        int pollsAsSpare = 0;
         while (true) {
             Members now = committed();
             Suffrage suffrage = now.find(member.id()).map(Member::suffrage).orElse(null);
@@ -103,8 +107,9 @@ final class Replacement {
             }
             wasMember = suffrage != null;
             Suffrage ofOld = now.find(old).map(Member::suffrage).orElse(null);
-            boolean isVoteKept = ofOld == null || ofOld == Suffrage.LEARNER; // a spare may have taken it
-            if (suffrage == Suffrage.VOTER || (wasMember && isVoteKept && runs(member.id(), cluster.servers()))) {
+            boolean isVoteKept = ofOld != Suffrage.VOTER; // a spare may have taken it
+            pollsAsSpare = wasMember && isVoteKept && mayServe(member.id(), cluster.servers()) ? pollsAsSpare + 1 : 0;
+            if (suffrage == Suffrage.VOTER || pollsAsSpare >= POLLS_TO_SEE_SPARE) {
                 if (ofOld != null) {
                     requireMajorityWithoutOld(now);
                     MemberCommand.remove(cluster, old, MemberCommand.LIMIT);
@@ -156,8 +161,7 @@ final class Replacement {
         int pollsInDoubt = 0;
         while (true) {
             Map<String, ServerView> servers = cluster.servers();
-            ServerView view = servers.get(old.value());
-            if (view != null && view.details() != null && view.reason().isEmpty()) {
+            if (serves(old, servers)) {
                 return;
             }
             try {
@@ -177,14 +181,17 @@ final class Replacement {
         }
     }
 
-    /** A spare may take the vote that the member has lost with its data. */
+    /** A spare may take the vote that the member has lost with its data. A surplus vote is not given again. */
     private void awaitVoters(int number) throws IOException, InterruptedException {
         Members now;
+        int pollsAsSpare = 0;
         do {
             Thread.sleep(POLL_MILLIS); // first, because the server may lag behind the leader
             now = committed();
+            pollsAsSpare = serves(old, cluster.servers()) ? pollsAsSpare + 1 : 0;
         } while (now.find(old).filter(found -> !found.isVoter()).isPresent()
-                && now.voters().size() < number);
+                && now.voters().size() < number
+                && pollsAsSpare < POLLS_TO_SEE_SPARE);
         Member found = now.find(old).orElseThrow(() -> new IOException("node " + old + " is no longer a member"));
         say("node " + old + " runs at " + found.address() + ", as " + Members.suffrage(found));
     }
@@ -197,6 +204,17 @@ final class Replacement {
             }
             Thread.sleep(POLL_MILLIS);
         }
+    }
+
+    private static boolean serves(NodeId id, Map<String, ServerView> servers) {
+        ServerView own = servers.get(id.value());
+        return own != null && own.details() != null && own.reason().isEmpty();
+    }
+
+    /** Whether a server serves, or runs and cannot be asked. */
+    private static boolean mayServe(NodeId id, Map<String, ServerView> servers) {
+        ServerView own = servers.get(id.value());
+        return (own != null && own.details() != null) ? serves(id, servers) : runs(id, servers);
     }
 
     /** Whether a server has answered and has a log, or cannot be asked but is connected to one that has answered. */

@@ -12,18 +12,21 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MemberCommandTest {
     private static final NodeId N1 = NodeId.of("n1");
 
     private final List<String> changes = new ArrayList<>();
+    private Map<String, ServerView> servers = Map.of();
 
     /** The voters n1 and n2, and whatever {@code committed} names in turn; null while a change is not committed. */
     private ClusterAccess cluster(boolean completesChanges, @Nullable String... committed) {
@@ -34,7 +37,7 @@ class MemberCommandTest {
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "members" -> members("n1:voter n2:voter");
                     case "committedMembers" -> Optional.ofNullable(next.next()).map(MemberCommandTest::members);
-                    case "servers" -> Map.of();
+                    case "servers" -> servers;
                     case "replace" -> null;
                     default -> {
                         if (arguments[0].toString().startsWith("n2=")) {
@@ -87,6 +90,33 @@ class MemberCommandTest {
                 .isThrownBy(() -> replace(cluster(true, "n1:voter n3:learner", "n1:voter"), "n1", "n3=:7003"))
                 .withMessageContaining("n3 is no longer a member");
         assertThat(changes).containsExactly("add n3=:7003");
+    }
+
+    private static Map<String, ServerView> learner(String id, String problem) {
+        var log = new ServerView.Log(1L, 1L, 1L, 1L);
+        var details = new ServerView.Details("n1", log, null, null, null, null, List.of());
+        return Map.of(id, new ServerView("learner", problem, List.of(), null, details));
+    }
+
+    @Test
+    void replacementOfAMemberWithoutAVoteWaitsUntilTheNewOneHasCaughtUp() {
+        servers = learner("n3", "it is behind");
+        ClusterAccess cluster = cluster(true, "n1:voter n2:learner n3:learner", "n1:voter n2:learner");
+
+        assertThatIOException().isThrownBy(() -> replace(cluster, "n2", "n3=:7003"));
+        assertThat(changes).containsExactly("add n3=:7003");
+    }
+
+    @Test
+    @Tag("full")
+    void readdedMemberThatStaysASpareEndsTheWait() throws Exception {
+        servers = learner("n2", "");
+        String[] committed = Collections.nCopies(6, "n1:voter n2:learner").toArray(String[]::new);
+        List<String> lines = new ArrayList<>();
+
+        MemberCommand.replace(cluster(true, committed), NodeId.of("n2"), Endpoint.parse("n2=:7002"), lines::add);
+
+        assertThat(lines).contains("node n2 runs at 127.0.0.1:7002, as learner");
     }
 
     @Test

@@ -75,7 +75,8 @@ public record MemberChanges(
     /**
      * Takes the next step of a replacement. The first adds the successor as a learner, also at the address of the old
      * member. Once it has connected, the second gives it a vote and removes the old member, in one change that waits
-     * until it has caught up. In between, and if the successor is no learner, nothing changes.
+     * until it has caught up. Nothing changes in between, if the successor is no learner, or if the old member has
+     * no vote to pass on.
      */
     public CompletableFuture<Long> replace(NodeId old, Endpoint successor) {
         return change(status -> {
@@ -92,8 +93,9 @@ public record MemberChanges(
                 requireFree(learner, now.without(old));
                 return now.with(learner);
             }
-            boolean isDue =
-                    known.suffrage() == Suffrage.LEARNER && !known.incarnation().equals(Incarnation.UNKNOWN);
+            boolean isDue = now.isVoter(old)
+                    && known.suffrage() == Suffrage.LEARNER
+                    && !known.incarnation().equals(Incarnation.UNKNOWN);
             return isDue ? now.without(old).with(known.with(Suffrage.VOTER)) : now;
         });
     }

@@ -57,6 +57,19 @@ class MemberRoutesTest {
     }
 
     @Test
+    void replacementOfAMemberWithoutAVoteAddsNoVoter() {
+        administration.configuration = administration
+                .configuration
+                .with(new Member(FixedAdministration.node(4), ":6004", Incarnation.UNKNOWN, Suffrage.OBSERVER, 0))
+                .with(new Member(FixedAdministration.node(5), ":6005", RETURNED, Suffrage.LEARNER, 0));
+
+        assertThat(text(send("POST", "/members/4/replace", "{\"id\":5,\"addr\":\":6005\"}")))
+                .contains("configurationIndex");
+
+        assertThat(administration.configuration.voters()).hasSize(3);
+    }
+
+    @Test
     void membersAreListedWithSuffrageAndConfigurationIndex() {
         administration.configuration = administration.configuration.with(
                 new Member(FixedAdministration.node(3), "127.0.0.1:6003", RETURNED, Suffrage.OBSERVER, 0));
