@@ -8,6 +8,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.model.Suffrage;
 import io.raftkit.server.routes.HttpAuthorizer;
 import io.raftkit.server.settings.ApplicationSpec;
 import io.raftkit.server.settings.SecuritySpec;
@@ -106,38 +107,36 @@ final class Security implements RiskSource {
         return new Admission() {
             @Override
             public Optional<String> objection(Member applicant, Bytes proof) {
-                return logged("JOIN", applicant, rules().objection(applicant, proof));
+                return logged("JOIN", applicant, rules(applicant.suffrage()).objection(applicant, proof));
             }
 
             @Override
             public Optional<String> objectionToReturn(Member applicant, Bytes proof) {
-                return logged("RETURN", applicant, rules().objectionToReturn(applicant, proof));
+                return logged("RETURN", applicant, rules(applicant.suffrage()).objectionToReturn(applicant, proof));
             }
 
             @Override
             public Bytes proof(Member self) {
-                return rules().proof(self);
+                return rules(self.suffrage()).proof(self);
             }
 
             @Override
             public boolean asksToRejoin() {
-                return mayRejoin(spec.id()) || rules().asksToRejoin();
+                Suffrage own = spec.network().joinAs();
+                return mayRejoin(own) || rules(own).asksToRejoin();
             }
 
-            private Admission rules() {
-                Predicate<NodeId> isBarred = id -> isRemoved.test(id) && !mayRejoin(id);
+            private Admission rules(Suffrage wanted) {
+                Predicate<NodeId> isBarred = id -> isRemoved.test(id) && !mayRejoin(wanted);
                 return Objects.requireNonNullElseGet(
                         settings.admission(), () -> joinRules().admission(isBarred, spec.spelling()));
             }
         };
     }
 
-    /** Without spares, the listed members are voters: only an administrator removes those, and that must last. */
-    private boolean mayRejoin(NodeId id) {
-        boolean isListed = id.equals(spec.id())
-                ? !spec.plan().joins()
-                : spec.plan().others().stream().anyMatch(other -> other.id().equals(id));
-        return settings.has(Settings.REJOIN) && (settings.hasSpares() || !isListed);
+    /** Without spares, a leader removes only observers. An administrator has removed any other, and that must last. */
+    private boolean mayRejoin(Suffrage wanted) {
+        return settings.has(Settings.REJOIN) && (settings.hasSpares() || wanted == Suffrage.OBSERVER);
     }
 
     private Optional<String> logged(String request, Member applicant, Optional<String> objection) {

@@ -117,16 +117,30 @@ class SecurityTest {
     void removedNodeRejoinsOnlyWithTheSettingAndTheToken() {
         settings.adminTokenFile(token);
         Admission closed = security().admission(id -> true);
-        Bytes proof = closed.proof(APPLICANT);
-        assertThat(closed.objection(APPLICANT, proof)).isPresent();
+        Member observer = APPLICANT.with(Suffrage.OBSERVER);
+        Bytes proof = closed.proof(observer);
+        assertThat(closed.objection(observer, proof)).isPresent();
 
         settings.set("rejoin", "true");
-        assertThat(security().admission(id -> true).objection(APPLICANT, proof)).isEmpty();
-        assertThat(security().admission(id -> true).objection(APPLICANT, Bytes.EMPTY))
+        assertThat(security().admission(id -> true).objection(observer, proof)).isEmpty();
+        assertThat(security().admission(id -> true).objection(observer, Bytes.EMPTY))
                 .isPresent();
 
         settings.set("announcedOnly", "true");
-        assertThat(security().admission(id -> true).objection(APPLICANT, proof)).isPresent();
+        assertThat(security().admission(id -> true).objection(observer, proof)).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LEARNER, false", "OBSERVER, true"})
+    void removedNodeThatWouldVoteAgainStaysOut(Suffrage suffrage, boolean rejoins) {
+        settings.set("inMemory", "false").id("n4").address(":4").join("n1=:3").directory(token.resolveSibling("n4"));
+        settings.adminTokenFile(token).set("rejoin", "true").set("joinAs", suffrage.name());
+        Member applicant = APPLICANT.with(suffrage);
+
+        Admission rules = security().admission(id -> true);
+
+        assertThat(rules.asksToRejoin()).isEqualTo(rejoins);
+        assertThat(rules.objection(applicant, rules.proof(applicant)).isEmpty()).isEqualTo(rejoins);
     }
 
     @ParameterizedTest

@@ -63,7 +63,7 @@ public final class Settings {
     public static final Setting<Duration> REPLACE_AFTER =
             named(Setting.of("replaceAfter", Duration.class), "the silence after which a spare replaces a voter");
     public static final Setting<Duration> REMOVE_AFTER =
-            named(Setting.of("removeAfter", Duration.class), "the silence after which a non-voter is removed");
+            named(Setting.of("removeAfter", Duration.class), "the silence after which a spare or observer is removed");
     public static final Setting<HostPort> ADDRESS =
             named(text("address").as(Addresses::parse), "host:port of a node that joins");
     public static final Setting<HostPort> LISTEN =
@@ -134,7 +134,8 @@ public final class Settings {
     public static final Setting<Boolean> OPEN_HTTP = flag("openHttp", "HTTP without a token from anywhere");
     public static final Setting<Boolean> OPEN_ADMIN = flag("openAdmin", "administration without a token on loopback");
     public static final Setting<Boolean> OPEN_JOIN = flag("openJoin", "joining without a token");
-    public static final Setting<Boolean> REJOIN = flag("rejoin", "a removed node joins again like a new one");
+    public static final Setting<Boolean> REJOIN =
+            flag("rejoin", "a removed observer or spare joins again like a new one");
     public static final Setting<Boolean> SEPARATE_TOKENS =
             flag("separateTokens", "tokens in code protect only the client port");
     public static final Setting<Boolean> HASH_IN_TOKENS =
