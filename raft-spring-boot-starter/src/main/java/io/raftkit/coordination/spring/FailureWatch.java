@@ -71,20 +71,21 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
     }
 
     private static @Nullable Supplier<Optional<Throwable>> failureOf(Object bean) {
-        if (bean instanceof RaftServer server) {
-            return server::failure;
-        } else if (bean instanceof RaftNode node) {
-            return node::failure;
-        } else if (bean instanceof RaftHost host) {
-            return host::failure;
-        } else if (bean instanceof RaftClient client) {
-            return endOf(client);
-        } else if (bean instanceof ClusterLink link) {
-            return link.client().map(FailureWatch::endOf).orElse(null);
-        }
         try {
+            if (bean instanceof RaftServer server) {
+                return server::failure;
+            } else if (bean instanceof RaftNode node) {
+                return node::failure;
+            } else if (bean instanceof RaftHost host) {
+                return host::failure;
+            } else if (bean instanceof RaftClient client) {
+                return endOf(client);
+            } else if (bean instanceof ClusterLink link) {
+                return link.client().map(FailureWatch::endOf).orElse(null);
+            }
             return bean instanceof Coordination coordination ? coordination.server()::failure : null;
-        } catch (IllegalStateException hasNoServer) {
+        } catch (RuntimeException e) { // a coordination without a server, or a mock
+            LOG.debug("liveness does not depend on a {}", bean.getClass().getName(), e);
             return null;
         }
     }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.Session;
+import io.raftkit.client.RaftClient;
 import io.raftkit.coordination.Coordination;
 import io.raftkit.coordination.Lease;
 import io.raftkit.coordination.LockUse;
@@ -49,6 +50,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.core.task.TaskExecutor;
+import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** The node starts and stops with its application, whose probes tell the truth about it. */
@@ -292,6 +294,20 @@ class LifeCycleIT {
         AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
         assertThat(context.getBean(ApplicationAvailability.class).getLivenessState())
                 .isEqualTo(LivenessState.BROKEN);
+    }
+
+    static class StubbedClient {
+        /** Without state, like the mocks in an application's tests. */
+        @Bean(destroyMethod = "")
+        RaftClient client() {
+            return new SpringObjenesis().newInstance(RaftClient.class);
+        }
+    }
+
+    @Test
+    void beanThatCannotBeWatchedDoesNotStopTheStart() {
+        assertThat(isReady(applications.start(StubbedClient.class, "in-memory=false")))
+                .isTrue();
     }
 
     static class WithExecutor extends Broken implements DisposableBean {
