@@ -103,11 +103,16 @@ class DeploymentIT {
         }
     }
 
+    @Test
+    void goneInstanceJoinsAgainByItsToken() throws Exception {
+        goneInstanceIsRemovedAndJoinsAgainWithAndWithoutItsVolume("token");
+    }
+
+    @Tag("soak")
     @ParameterizedTest
-    @ValueSource(strings = {"open", "token", "tls"})
+    @ValueSource(strings = {"open", "tls"})
     void goneInstanceIsRemovedAndJoinsAgainWithAndWithoutItsVolume(String security) throws Exception {
-        List<String> properties = new ArrayList<>(
-                List.of("settings.rejoin=true", "settings.remove-after=500ms", "settings.keep-voters=1"));
+        List<String> properties = new ArrayList<>(List.of("settings.rejoin=true", "settings.remove-after=500ms"));
         if (security.equals("token")) {
             properties.add(
                     "join-token-file=" + Files.writeString(directory.resolve("token"), "a-token-of-sufficient-length"));

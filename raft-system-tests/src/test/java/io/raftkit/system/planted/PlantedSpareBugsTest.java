@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The simulation of spares finds each bug of {@link PlantedBugs#SPARES}. {@link PlantedBugs} has the options. */
 @Tag("planted") // runs in a JVM of its own
-@Tag("full")
+@Tag("soak")
 class PlantedSpareBugsTest {
     private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.SPARES, SparesSimulation.class, 4, 100);
 
