@@ -107,7 +107,7 @@ record WorkingVoters(Configuration configuration, long committed, Map<NodeId, Lo
     private static WorkingVoters of(SurveyedGroup group) {
         Configuration configuration = group.configuration();
         NodeStatus leader = group.leader()
-                .map(group.replicas()::get)
+                .map(id -> group.replicas().get(id))
                 .map(ReplicaFacts::status)
                 .orElse(null);
         Map<NodeId, Long> applied = new TreeMap<>();

@@ -32,6 +32,7 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
     private volatile boolean isServed;
 
     /** While it is registered, the group stays attached, however slowly the backup is read. */
+    @SuppressWarnings("UnnecessaryLambda") // it is removed by identity
     private final Runnable onClose = () -> isServed = false;
 
     private RemoteBackup(Calls calls, NodeId server) {
