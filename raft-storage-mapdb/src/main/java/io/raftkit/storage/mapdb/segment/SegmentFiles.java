@@ -10,6 +10,7 @@ import io.raftkit.storage.mapdb.files.StoreDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileStore;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.LongSupplier;
@@ -101,6 +102,9 @@ public final class SegmentFiles {
     /** Opens the file of a segment. */
     public Volume open(Path file, boolean readOnly, long size) {
         int shift = Math.max(SMALLEST_SLICE_SHIFT, Long.SIZE - Long.numberOfLeadingZeros(size - 1));
+        if (volumes.equals(DurableFileVolume.FACTORY) && !file.getFileSystem().equals(FileSystems.getDefault())) {
+            return new DurableFileVolume(file, readOnly); // a factory gets only the name, without the file system
+        }
         return volumes.makeVolume(file.toString(), readOnly, NO_FILE_LOCK, shift, size, true);
     }
 
