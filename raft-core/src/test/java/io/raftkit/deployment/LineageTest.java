@@ -11,6 +11,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,6 +40,13 @@ class LineageTest {
                 .map(id -> id.value().version())
                 .as("as in earlier releases")
                 .containsExactly(0, 3, 4, 4, 3);
+    }
+
+    @Test
+    void storedIdsKeepTheirMeaning() {
+        assertThat(List.of(Lineage.recovered(FIRST, 0), Lineage.restored(backup(7), 0)))
+                .map(ClusterId::toString)
+                .containsExactly("a9cbd320-0000-4001-c000-000000000000", "a9cbd320-0000-3000-c0c6-f0d1e0000000");
     }
 
     private static Snapshot backup(long index) {

@@ -21,6 +21,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
+import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -68,6 +69,23 @@ class DeploymentTextTest {
         assertThat(DeploymentText.facts(Bytes.utf8(text)).replicas())
                 .map(ReplicaFacts::cluster)
                 .containsExactly(CLUSTER);
+    }
+
+    /** Another release would read a renamed fact as 0 or false, and a recovery might choose the wrong survivor. */
+    @ParameterizedTest
+    @CsvSource({
+        "io.raftkit.deployment.Survey, hosts silent",
+        "io.raftkit.deployment.HostFacts, endpoint zone isDrained room replicas context",
+        "io.raftkit.deployment.HostContext, version risks missing others",
+        "io.raftkit.deployment.ReplicaFacts, group incarnation status problem cluster firstMembers lastTerm isSpare",
+        "io.raftkit.model.NodeStatus, id role term leader commitIndex lastApplied firstIndex lastIndex",
+        "io.raftkit.model.NodeStatus, snapshotIndex configuration configurationIndex",
+        "io.raftkit.model.Risk, kind description"
+    })
+    void noFactIsRenamed(Class<?> type, String names) {
+        assertThat(type.getRecordComponents())
+                .extracting(RecordComponent::getName)
+                .contains(names.split(" ", -1));
     }
 
     @Test
