@@ -78,9 +78,18 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
         List<NodeId> gone = voters.stream()
                 .filter(voter -> !named.mayVote(voter, configuration))
                 .toList();
+        boolean hasMajority =
+                keepsMajority(configuration.voters(), gone) && keepsMajority(configuration.outgoingVoters(), gone);
         if (Collections.disjoint(voters, lost)) {
-            regrow(group, named, planner, plan);
-        } else if (keepsMajority(configuration.voters(), gone) && keepsMajority(configuration.outgoingVoters(), gone)) {
+            if (hasMajority || group.leader().isPresent() || !isMember(best)) {
+                regrow(group, named, planner, plan);
+            } else {
+                plan.block(
+                        group.name(),
+                        "it has no majority, because its replicas on " + Plan.names(gone)
+                                + " are gone: stop these hosts and name them as lost, or remove the group");
+            }
+        } else if (hasMajority) {
             plan.warn(group.name(), "a majority is left: replace the lost members with 'raftkit host replace'");
             regrow(group, named, planner, plan);
         } else if (named.current().size() > 1) {

@@ -81,6 +81,19 @@ class RecoverGroupsTest {
     }
 
     @Test
+    void groupWhoseMajorityIsGoneFromRunningHostsDoesNotPassAsRecovered() {
+        start("n1", "n2", "n3");
+        create("a", "n2", "n3");
+        create("b", "n1", "n3");
+        hosts.host("n2").remove(A);
+        stop("n1", "n3");
+        start("n3");
+
+        assertThatThrownBy(() -> recover("n1")).hasMessageContaining("group a: it has no majority");
+        assertThat(hosts.read("n2", "b")).isEqualTo("x");
+    }
+
+    @Test
     void laterTermBeatsALongerLog() {
         start("n1", "n2", "n3", "n4", "n5");
         create("a", "n1", "n2", "n3", "n4", "n5");
