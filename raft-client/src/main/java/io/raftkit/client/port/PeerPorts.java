@@ -39,6 +39,9 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
     /** For an answer; also the time in which connections take new questions. */
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
+    /** Each has a thread, and a server that needs no token to be monitored passes on any text as one. */
+    static final int MAX_TOKENS = 16;
+
     private final NodeId self;
     private final @Nullable TlsOptions tls;
     private final boolean isPlainTextAllowed;
@@ -136,6 +139,9 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
     private synchronized Connections acquire(Key key) {
         if (key.ports().isEmpty()) {
             throw FailureCode.NO_ADDRESS.failure(self + " knows the client port of no host");
+        }
+        if (fresh.size() >= MAX_TOKENS && !fresh.containsKey(key)) {
+            throw FailureCode.UNAVAILABLE.failure(self + " passes on requests with too many tokens: try again later");
         }
         Connections used = connections(key);
         busy.add(used);
