@@ -251,6 +251,9 @@ public final class GroupBuilder {
      * Creates the replica from a backup, and starts its node as the only member of a new group, as {@link Restore}
      * describes. Other hosts {@link #join} it. If this fails, the host has no replica of the group.
      *
+     * <p>Under the same name, the new group supersedes the one that the backup is from, and clients that reach both
+     * choose the new one. For a trial, use another name or another deployment.
+     *
      * @param progress called repeatedly with the number of bytes written so far
      * @throws IllegalStateException if the host has a replica of the group, or the group was given the object of a
      *     store outside the host's {@code groups(..)}

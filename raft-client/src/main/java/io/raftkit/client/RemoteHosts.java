@@ -199,7 +199,8 @@ public final class RemoteHosts {
 
     /**
      * Sends a backup to a host of 0.4.0 or later, which creates a group from it like {@code GroupBuilder.restore}.
-     * Blocks until the group runs. The host keeps the state in a file meanwhile.
+     * Blocks until the group runs. The host keeps the state in a file meanwhile. It refuses a name that it finds on
+     * another host.
      *
      * @param backup is read to its end, and not closed
      * @param progress called with the number of bytes that the host has received

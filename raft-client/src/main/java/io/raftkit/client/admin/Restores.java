@@ -4,6 +4,7 @@ import io.raftkit.RaftHost;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -15,8 +16,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,6 +69,9 @@ public final class Restores {
 
     /** Guarded by this object. */
     private final Map<GroupId, Upload> uploads = new HashMap<>();
+
+    /** When each host last failed to answer, so that a dead one does not delay each of many restores. */
+    private final Map<NodeId, Long> silentAt = new ConcurrentHashMap<>();
 
     Restores(RaftHost host, Workers workers, @Nullable Path directory) {
         this.host = host;
@@ -159,7 +165,7 @@ public final class Restores {
     }
 
     /** Restores the uploaded file. Repeating it waits for the restore that runs, or returns its result. */
-    public synchronized CompletableFuture<Void> restore(GroupId group, Format format) {
+    public synchronized CompletableFuture<Void> restore(GroupId group, Format format, OtherHosts others) {
         Upload upload = uploads.get(group);
         Path file = upload == null ? null : upload.file;
         if (upload == null || file == null || upload.isWriting || (upload.hasSucceeded() && !host.isStored(group))) {
@@ -168,10 +174,25 @@ public final class Restores {
         }
         upload.touchedAt = System.nanoTime();
         if (upload.result == null) {
-            upload.result = workers.run(group, () -> restore(group, file, format, upload.restoredBytes))
+            upload.result = workers.run(
+                            group, checkName(group, others), () -> restore(group, file, format, upload.restoredBytes))
                     .whenComplete((done, failure) -> delete(file));
         }
         return upload.result.copy();
+    }
+
+    /** The new cluster would supersede the one that the backup is from, and take its clients. */
+    private CompletableFuture<Void> checkName(GroupId group, OtherHosts others) {
+        silentAt.values().removeIf(time -> System.nanoTime() - time > MAX_PAUSE.toNanos());
+        return GroupRules.find(group, GroupRules.except(others.known(), silentAt.keySet()), others)
+                .thenAccept(found -> {
+                    found.failed().forEach((id, failure) -> {
+                        if (FailureCode.of(failure) != FailureCode.NO_GROUP) {
+                            silentAt.put(id, System.nanoTime());
+                        }
+                    });
+                    GroupRules.requireFreeName(group, List.of(host.id()), found);
+                });
     }
 
     private void restore(GroupId group, Path file, Format format, AtomicLong progress) {

@@ -187,7 +187,8 @@ public final class HostTarget implements PortTarget {
             case REMOVE_GROUP -> operations.remove(group);
             case MOVE_GROUP -> operations.move(group, target(request));
             case UPLOAD_BACKUP -> operations.restores().upload(group, request.value(), request.body());
-            case RESTORE_GROUP -> operations.restores().restore(group, file -> backup(request.body(), file));
+            case RESTORE_GROUP ->
+                operations.restores().restore(group, file -> backup(request.body(), file), others.apply(token));
             default -> throw new IllegalArgumentException(operation + " is no operation of a host");
         };
     }

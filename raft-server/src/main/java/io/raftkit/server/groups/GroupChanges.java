@@ -105,12 +105,12 @@ record GroupChanges(HostView view, OtherServers others, HostOperations operation
     }
 
     /** {@code POST /groups/NAME/restore}. */
-    CompletableFuture<HttpResponse> restore(GroupId group, Supplier<HttpResponse> row) {
+    CompletableFuture<HttpResponse> restore(GroupId group, HttpRequest request, Supplier<HttpResponse> row) {
         Restores restores = operations.restores();
         Restores.Format archive =
                 file -> new SnapshotStream(SnapshotArchive.describe(file), SnapshotArchive.open(file));
         return orAccepted(
-                restores.restore(group, archive).thenApply(done -> row.get()),
+                restores.restore(group, archive, hosts(request)).thenApply(done -> row.get()),
                 "the restore continues, " + restores.restoredBytes(group) + " bytes were done: repeat the request");
     }
 

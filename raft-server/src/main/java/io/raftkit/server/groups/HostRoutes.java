@@ -115,7 +115,8 @@ public final class HostRoutes implements RequestHandler, HostListener {
             case GroupPath.RESTORE ->
                 switch (request.method()) {
                     case "PUT" -> CodedResponses.answered(() -> changes.upload(group, request));
-                    case "POST" -> only("POST", request, () -> changes.restore(group, () -> documents.group(group)));
+                    case "POST" ->
+                        only("POST", request, () -> changes.restore(group, request, () -> documents.group(group)));
                     default -> notAllowed(request, "PUT, POST");
                 };
             default -> groups.route(group, rest, request);
