@@ -146,7 +146,7 @@ class HostCommandsIT extends ThreeHosts {
                     .contains("no answer, member of 30 groups", "and 10 more")
                     .doesNotContain("single");
             assertThat(status.lines()).hasSizeLessThan(30);
-            assertThat(succeeds(run("group", "list", "--trouble", "--without", "n2,n3")))
+            assertThat(succeeds(run("group", "list", "--trouble")))
                     .contains("pair-9")
                     .doesNotContain("single");
             assertThat(fails(run("group", "remove", "pair-0", "--yes"))).contains("n2 would keep the group");

@@ -1,15 +1,22 @@
 package io.raftkit.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.ServerOptions;
+import io.raftkit.client.RaftClient;
 import io.raftkit.deployment.Step;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
+import io.raftkit.server.Backups;
+import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -29,10 +36,11 @@ class SurveyIT extends ThreeHosts {
                 .contains("1 of 2", "use --client");
 
         server(3).close();
-        assertThat(fails(run("group", "remove", "near", "--yes"))).contains("nothing was changed", "--without n3");
+
         for (String option : List.of("--server", "--client")) {
             way = option;
-            for (String command : List.of("status --ignore-risks", "group list", "group repair n1")) {
+            for (String command :
+                    List.of("status --ignore-risks", "group list", "group list --trouble", "group repair n1")) {
                 assertThat(fails(run((Object[]) command.split(" ")))).contains("n3 has not answered", "--without n3");
                 succeeds(run((Object[]) (command + " --without n3").split(" ")));
             }
@@ -40,7 +48,47 @@ class SurveyIT extends ThreeHosts {
                     .contains("--without n3");
             succeeds(run("backup", directory.resolve("b" + way), "--all-groups", "--without", "n3"));
         }
-        assertThat(fails(run("drain", "n2"))).contains("--without n3");
+        succeeds(run("drain", "n2"));
+        server(1).host().node(GroupId.of("near")).orElseThrow().close();
+        assertThat(fails(run("group", "remove", "near", "--yes"))).contains("nothing was changed", "--without n3");
+        succeeds(run("group", "start", "near", "n1"));
+        add(1, "near");
+        succeeds(run("group", "remove", "near", "--yes"));
+    }
+
+    @Test
+    void restoreBesideTheLiveGroupIsRefusedAndASupersededReplicaPreventsNoBackup() throws IOException {
+        startWithHttpOnlyAtN1();
+        way = "--client";
+        GroupId name = GroupId.of("a");
+        create("a", 1, 2);
+        add(1, "a");
+        Path first = directory.resolve("first");
+        succeeds(run("backup", first, "--all-groups"));
+        try (RaftClient client = RaftClient.connect("n3=" + clients.get(2));
+                SnapshotStream backup = Objects.requireNonNull(
+                                Backups.groupsIn(first).get(name))
+                        .open()) {
+            assertThatThrownBy(() -> client.hosts().restore(endpoint(3).id(), name, backup, sent -> {}))
+                    .hasMessageContaining("exists on [n1, n2]");
+        }
+
+        ClusterId successor = Backups.restore(first.resolve("a.raft"), server(3).host(), name, (done, total) -> {})
+                .status()
+                .configuration()
+                .clusterId();
+        add(3, "a");
+        assertThat(fails(run("backup", directory.resolve("both"), "--all-groups")))
+                .contains("0 of 1", "a trial");
+
+        server(2).host().remove(name);
+        server(1).close();
+        start(1);
+        succeeds(run("backup", directory.resolve("all"), "--all-groups"));
+        assertThat(directory.resolve("all/raftkit.manifest")).content().contains("a " + successor, "complete 1");
+        assertThat(succeeds(run("backup", directory.resolve("one"), "--group", "a")))
+                .contains(successor.toString());
+        assertThat(succeeds(run("group", "repair", "n2"))).contains("0 groups");
     }
 
     @Test

@@ -2,7 +2,12 @@ package io.raftkit.cli.backup;
 
 import io.raftkit.cli.cluster.Cluster;
 import io.raftkit.cli.cluster.ClusterAccess;
+import io.raftkit.cli.cluster.Deployment;
+import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.LostHosts;
+import io.raftkit.client.BackupSource;
+import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
@@ -52,8 +57,22 @@ public final class BackupCommand implements Callable<Integer> {
             return GroupBackups.save(cluster, lost, file);
         }
         SnapshotWork.requireNew(file);
-        try (ClusterAccess servers = cluster.connect();
-                SnapshotStream backup = open(servers)) {
+        GroupId group = cluster.group().orElse(null);
+        if (group != null) {
+            try (HostsAccess hosts = cluster.hosts()) {
+                if (hosts.loneNodes().isEmpty()) {
+                    SurveyedGroup current = new Deployment(hosts.survey()).current(group);
+                    return save(() -> GroupBackups.open(hosts, current));
+                }
+            }
+        }
+        try (ClusterAccess servers = cluster.connect()) {
+            return save(servers::backup);
+        }
+    }
+
+    private int save(BackupSource source) throws IOException {
+        try (SnapshotStream backup = open(source)) {
             Snapshot saved = SnapshotWork.withProgress(
                     backup.snapshot(), progress -> SnapshotArchive.save(backup, file, progress));
             String done = file + " is verified: " + SnapshotWork.describe(saved) + SnapshotWork.group(file);
@@ -62,11 +81,11 @@ public final class BackupCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static SnapshotStream open(ClusterAccess servers) throws IOException {
+    private static SnapshotStream open(BackupSource source) throws IOException {
         ProgressBar bar = ProgressBar.onTerminal(0);
         bar.show("waiting until the server has written a snapshot");
         try {
-            return servers.backup();
+            return source.open();
         } finally {
             bar.clear();
         }

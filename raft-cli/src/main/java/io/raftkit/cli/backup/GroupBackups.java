@@ -6,6 +6,8 @@ import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.LostHosts;
 import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.error.RaftException;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.GroupId;
 import io.raftkit.server.setup.BackupDirectory;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.snapshot.SnapshotArchive;
@@ -34,19 +36,19 @@ final class GroupBackups {
             Deployment deployment = new Deployment(hosts.survey());
             BackupDirectory backups = new BackupDirectory(directory);
             backups.begin();
-            int total = deployment.groups().size();
+            List<GroupId> names = deployment.groupNames();
+            int total = names.size();
             List<String> failures = new ArrayList<>();
             long bytes = 0;
             int tried = 0;
-            for (SurveyedGroup group : deployment.groups()) {
-                Path file = backups.file(group.name());
-                try (SnapshotStream backup = hosts.backup(
-                        group.name(), deployment.group(group.name()).hosts())) {
+            for (GroupId name : names) {
+                Path file = backups.file(name);
+                try (SnapshotStream backup = open(hosts, deployment.current(name))) {
                     bytes += SnapshotWork.withProgress(
                                     backup.snapshot(), progress -> SnapshotArchive.save(backup, file, progress))
                             .sizeBytes();
                 } catch (IOException | RaftException e) {
-                    failures.add(group.name() + ": " + ErrorText.of(e));
+                    failures.add(name + ": " + ErrorText.of(e));
                 }
                 if (++tried % GROUPS_PER_LINE == 0 && tried < total) {
                     cluster.progress((tried - failures.size()) + " of " + total + " groups are saved");
@@ -60,11 +62,23 @@ final class GroupBackups {
                         + (failures.size() > MAX_REASONS ? "; and more" : ""));
             }
             lost.requireComplete(deployment.survey(), total + " groups are saved in " + directory);
-            backups.finish(deployment.groups().stream().map(SurveyedGroup::name).toList());
+            backups.finish(names);
             cluster.done(saved + ", " + bytes + " bytes of state"
                     + deployment.note().map(note -> ". " + note).orElse(""));
         }
         return 0;
+    }
+
+    /** A request has only the name of the group, so the backup must show that it is of the right cluster. */
+    static SnapshotStream open(HostsAccess hosts, SurveyedGroup group) throws IOException {
+        SnapshotStream backup = hosts.backup(group.name(), group.hosts());
+        ClusterId sender = backup.snapshot().metadata().configuration().clusterId();
+        if (!group.cluster().equals(ClusterId.NONE) && !sender.equals(group.cluster())) {
+            backup.close();
+            throw new IOException(
+                    "cluster " + sender + " has answered instead of " + group.cluster() + ": see 'raftkit status'");
+        }
+        return backup;
     }
 
     /** Files of an earlier backup would pass for part of this one. */

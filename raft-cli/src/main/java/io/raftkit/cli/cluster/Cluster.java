@@ -5,6 +5,7 @@ import io.raftkit.client.RaftClient;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -19,6 +20,11 @@ public final class Cluster extends ServerOptions {
     /** Whether the options name a group. */
     public boolean hasGroup() {
         return group != null;
+    }
+
+    /** The group that the options name. */
+    public Optional<GroupId> group() {
+        return Optional.ofNullable(group);
     }
 
     /** What to do with a member after its removal. A host must go on, because it may have other groups. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Looks up the groups of a survey by name, and puts their problems into words. */
 public final class Deployment {
@@ -34,6 +35,24 @@ public final class Deployment {
     /** All clusters, sorted by name. Call {@link #requireUnique} before a request that has only the name. */
     public List<SurveyedGroup> groups() {
         return groups;
+    }
+
+    /** The sorted names of the groups. */
+    public List<GroupId> groupNames() {
+        return groups.stream().map(SurveyedGroup::name).distinct().toList();
+    }
+
+    /**
+     * Like {@link #group(GroupId)}, but passes over superseded clusters without a leader. One with a leader may have
+     * acknowledged writes that its successor lacks.
+     */
+    public SurveyedGroup current(GroupId name) throws IOException {
+        List<SurveyedGroup> all = named(name);
+        List<SurveyedGroup> left = all.stream()
+                .filter(group ->
+                        !group.isSupersededAmong(all) || group.knownLeader().isPresent())
+                .toList();
+        return all.size() > 1 && left.size() == 1 ? left.get(0) : group(name);
     }
 
     /** The group of this name, if a host has reported it. Fails if there are several. */
@@ -79,7 +98,8 @@ public final class Deployment {
                         + names(group.replicas().keySet()) + (group.isSupersededAmong(all) ? " (superseded)" : ""))
                 .collect(Collectors.joining("; "));
         String remedy = all.stream().anyMatch(group -> group.isSupersededAmong(all))
-                ? "Set the superseded replicas aside with 'raftkit host clean HOST'"
+                ? "Set the superseded replicas aside with 'raftkit host clean HOST'. If the other cluster was"
+                        + " only a trial, delete that with 'raftkit group remove " + name + " --host HOST'"
                 : "Keep one, and delete each other replica with 'raftkit group remove " + name + " --host HOST'";
         return Optional.of("different clusters have the name " + name + ": " + clusters + ". " + remedy);
     }
@@ -100,12 +120,20 @@ public final class Deployment {
     /** The groups that have this host as a member, while it has no replica of them, or one that has no data yet. */
     List<SurveyedGroup> lacking(NodeId host) {
         return groups.stream()
-                .filter(group -> group.members().contains(host))
+                .filter(group -> group.members().contains(host) && !group.isSupersededAmong(named(group.name())))
                 .filter(group -> {
                     ReplicaFacts replica = group.replicas().get(host);
                     return replica == null || replica.is(ServerRole.NEWCOMER);
                 })
                 .toList();
+    }
+
+    /** A group whose leader counts this host as a member, and of which the survey has found no replica. */
+    Optional<GroupId> unseen(NodeId host) {
+        return Stream.ofNullable(survey.hosts().get(host))
+                .flatMap(facts -> facts.context().missing().stream())
+                .filter(name -> named(name).isEmpty())
+                .findFirst();
     }
 
     /** The members of a group that have not answered. */

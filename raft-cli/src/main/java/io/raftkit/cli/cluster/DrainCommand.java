@@ -1,6 +1,5 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.deployment.Survey;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.util.List;
@@ -51,14 +50,16 @@ public final class DrainCommand implements Callable<Integer> {
                     source,
                     targets,
                     left -> servers.progress(HostsSummary.count(left, "replica") + " left on " + host));
-            Survey survey = hosts.survey();
-            int lacking = new Deployment(survey).lacking(source).size();
+            Deployment deployment = new Deployment(hosts.survey());
+            int lacking = deployment.lacking(source).size();
             if (lacking > 0) {
                 throw new IOException("host " + host + " has no replicas, but is still a member of "
                         + HostsSummary.count(lacking, "group") + ": run 'raftkit group repair " + host
                         + "', and drain it again");
             }
-            lost.requireComplete(survey, "host " + host + " has no replicas");
+            if (deployment.unseen(source).isPresent()) {
+                lost.requireComplete(deployment.survey(), "host " + host + " has no replicas");
+            }
         }
         servers.done("host " + host + " has no replicas: it can be stopped now");
         return 0;

@@ -10,7 +10,6 @@ import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -70,7 +69,9 @@ public final class GroupCommand {
         of.print(HostsSummary.json(deployment, groups), HostsSummary.table(deployment, groups));
         risks.forEach(of::progress);
         deployment.note().ifPresent(of::progress);
-        return lost.check(deployment.survey(), of) ? 0 : 1;
+        // A silent host is the usual cause of trouble. Only an empty list could pass for health.
+        boolean showsTrouble = isOnlyTrouble && !groups.isEmpty();
+        return lost.check(deployment.survey(), of) || showsTrouble ? 0 : 1;
     }
 
     @Command(
@@ -202,13 +203,10 @@ public final class GroupCommand {
 
     /** A host without a cluster file may not know the hosts whose leaders miss it. */
     private static void requireFound(Deployment deployment, NodeId host, String done) throws IOException {
-        for (GroupId name : Objects.requireNonNull(deployment.survey().hosts().get(host))
-                .context()
-                .missing()) {
-            if (deployment.find(name).isEmpty()) {
-                throw new IOException(done + ", but it also lacks group " + name
-                        + ", whose hosts were not found: name their client ports with --client");
-            }
+        Optional<GroupId> unseen = deployment.unseen(host);
+        if (unseen.isPresent()) {
+            throw new IOException(done + ", but it also lacks group " + unseen.get()
+                    + ", whose hosts were not found: name their client ports with --client");
         }
     }
 
@@ -323,7 +321,7 @@ public final class GroupCommand {
                                 + " repeat this when all members answer, or remove each other replica with --host");
             }
             Optional<String> doubt = lost.doubt(deployment.survey());
-            if (only == null && doubt.isPresent()) {
+            if (only == null && doubt.isPresent() && group.leader().isEmpty()) { // a leader knows all members
                 throw new IOException("nothing was changed: " + doubt.get());
             }
             Set<NodeId> all = new TreeSet<>(group.members());
