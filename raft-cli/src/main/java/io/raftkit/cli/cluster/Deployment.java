@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Looks up the groups of a survey by name, and puts their problems into words. */
 public final class Deployment {
@@ -130,7 +129,7 @@ public final class Deployment {
 
     /** A group whose leader counts this host as a member, and of which the survey has found no replica. */
     Optional<GroupId> unseen(NodeId host) {
-        return Stream.ofNullable(survey.hosts().get(host))
+        return Optional.ofNullable(survey.hosts().get(host)).stream()
                 .flatMap(facts -> facts.context().missing().stream())
                 .filter(name -> named(name).isEmpty())
                 .findFirst();

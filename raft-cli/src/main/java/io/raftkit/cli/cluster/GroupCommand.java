@@ -70,8 +70,7 @@ public final class GroupCommand {
         risks.forEach(of::progress);
         deployment.note().ifPresent(of::progress);
         // A silent host is the usual cause of trouble. Only an empty list could pass for health.
-        boolean showsTrouble = isOnlyTrouble && !groups.isEmpty();
-        return lost.check(deployment.survey(), of) || showsTrouble ? 0 : 1;
+        return (isOnlyTrouble && !groups.isEmpty()) || lost.check(deployment.survey(), of) ? 0 : 1;
     }
 
     @Command(
