@@ -143,8 +143,8 @@ public final class RaftClient implements RaftAccess, AutoCloseable {
 
     /**
      * Access to one group of {@code RaftHost}s, through the thread and the connections of this client. The client finds
-     * the hosts of the group when it is first used, and keeps only its {@code lastIndex}
-     * once it is idle and unreferenced.
+     * the hosts of the group when it is first used, and keeps only its cluster id and {@code lastIndex} once it is idle
+     * and unreferenced.
      *
      * <p>The client's own methods reach the group {@code default}.
      *

@@ -231,22 +231,52 @@ class GroupClientIT {
             count(client.group("used"));
             long index = client.group("used").lastIndex();
             assertThat(failureOf(client.group("unknown"))).isInstanceOf(InvalidRequestException.class);
-            var links = Stream.of("used", "unknown")
-                    .map(name -> new WeakReference<>(client.group(name).sessions()))
-                    .toList();
 
-            Connections connections = client.connections();
-            await("the release of the groups", () -> {
-                connections.schedule(Duration.ZERO, connections.groups()::sweep);
-                System.gc();
-                return links.stream().allMatch(link -> link.refersTo(null));
-            });
+            awaitForgotten(client, "used", "unknown");
 
             assertThat(client.group("used").lastIndex()).isEqualTo(index).isPositive();
             assertThat(count(client.group("used"))).isZero();
             assertThat(count(held)).isZero();
             add(get(Session.open(client.group("watched"))));
             assertThat(get(watch)).hasSize(1);
+        }
+    }
+
+    private static void awaitForgotten(RaftClient client, String... groups) {
+        var links = Stream.of(groups)
+                .map(name -> new WeakReference<>(client.group(name).sessions()))
+                .toList();
+        Connections connections = client.connections();
+        await("the release of the groups", () -> {
+            connections.schedule(Duration.ZERO, connections.groups()::sweep);
+            System.gc();
+            return links.stream().allMatch(link -> link.refersTo(null));
+        });
+    }
+
+    @Test
+    @Tag("full")
+    void aForgottenGroupChangesItsClusterOnlyWithAFailure() {
+        try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS);
+                RaftClient client = hosts.connect(OPTIONS, "n1");
+                RaftClient writer = hosts.connect(OPTIONS, "n2")) {
+            hosts.create("both", "n1", "n2");
+            hosts.create("orders", "n2");
+            add(get(Session.open(writer.group("orders"))));
+            await("an answer", () -> failureOf(client.group("orders")) == null);
+            awaitForgotten(client, "orders");
+            hosts.create("orders", "n1");
+            RaftNode namesake = hosts.host("n1").node(GroupId.of("orders")).orElseThrow();
+            await("a leader", () -> namesake.status().isLeader());
+
+            assertThat(count(client.group("orders"))).isEqualTo(1);
+
+            awaitForgotten(client, "orders");
+            hosts.remove("orders", "n2");
+
+            assertThat(failureOf(client.group("orders"))).isInstanceOf(NodeStoppedException.class);
+            assertThat(client.group("orders").lastIndex()).isZero();
+            assertThat(count(client.group("orders"))).isZero();
         }
     }
 

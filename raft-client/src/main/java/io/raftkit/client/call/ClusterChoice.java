@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * <p>A host may return with a replica of a group that was restored or recovered without it. So a cluster on hosts must
  * show that it can serve, by a leader or by a majority of its members. Until one does, all known hosts are asked. A
  * cluster from which another one was restored or recovered is not taken, even if it has a leader.
+ *
+ * <p>A group that {@link UsedGroups} has dropped searches all known hosts for its former cluster. If the choice is
+ * another one, the group ends as if it had stayed in memory: the caller's indexes are void there.
  */
 final class ClusterChoice {
     /** How many checks of the router the choice waits for silent servers. */
@@ -94,11 +97,11 @@ final class ClusterChoice {
 
     /** Chooses if that is possible, after a server has answered or failed. */
     void review() {
-        if (!isOpen() && !isWaiting) {
+        if ((!isOpen() && !isWaiting) || servers.isClosed()) {
             return;
         }
         noteAble();
-        if (able.isEmpty() && (isWaiting || !hasAsked)) {
+        if ((able.isEmpty() || lacksFormer(able)) && (isWaiting || !hasAsked)) {
             servers.list().addHosts().forEach(GroupAttachment::connect);
         }
         List<GroupAttachment> all = servers.list().all();
@@ -117,6 +120,10 @@ final class ClusterChoice {
         Set<ClusterId> named = candidates();
         for (ClusterId each : named) {
             if (2 * Collections.frequency(answers.values(), each) > asked.size() || (named.size() == 1 && !isWaiting)) {
+                if (lacksFormer(Set.of(each))) {
+                    servers.closeAfterRecovery();
+                    return;
+                }
                 chosen = each;
                 servers.index().belongTo(each);
                 isWaiting = false;
@@ -139,7 +146,16 @@ final class ClusterChoice {
         if (isWaiting || !Collections.disjoint(named, able)) {
             named.retainAll(able);
         }
-        return named;
+        ClusterId former = servers.index().cluster();
+        if (named.contains(former)) {
+            return Set.of(former);
+        }
+        return isWaiting && lacksFormer(named) ? Set.of() : named;
+    }
+
+    private boolean lacksFormer(Set<ClusterId> clusters) {
+        ClusterId former = servers.index().cluster();
+        return !former.equals(ClusterId.NONE) && !clusters.contains(former);
     }
 
     private Stream<HostConnection> awaited() {

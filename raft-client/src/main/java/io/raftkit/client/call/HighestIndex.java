@@ -20,10 +20,12 @@ final class HighestIndex {
 
     /** The client has chosen this cluster for the group. */
     void belongTo(ClusterId chosen) {
-        if (!cluster.equals(chosen)) {
-            cluster = chosen;
-            index = 0;
-        }
+        cluster = chosen;
+    }
+
+    /** {@code NONE} until the first choice. */
+    ClusterId cluster() {
+        return cluster;
     }
 
     /** The cluster has ended. From any thread. */
