@@ -27,10 +27,14 @@ final class Authority {
 
     /** A certificate of this authority with these names, for a side that trusts {@code trusted}. */
     TlsOptions tls(Authority trusted, String... names) throws Exception {
+        X509Bundle issued = issue(names);
+        return TlsOptions.pem(write(issued.getCertificatePEM()), write(issued.getPrivateKeyPEM()), trusted.file());
+    }
+
+    X509Bundle issue(String... names) throws Exception {
         CertificateBuilder builder = new CertificateBuilder().subject("CN=" + names[0]);
         List.of(names).forEach(builder::addSanDnsName);
-        X509Bundle issued = builder.buildIssuedBy(own);
-        return TlsOptions.pem(write(issued.getCertificatePEM()), write(issued.getPrivateKeyPEM()), trusted.file());
+        return builder.buildIssuedBy(own);
     }
 
     private Path write(String text) throws IOException {

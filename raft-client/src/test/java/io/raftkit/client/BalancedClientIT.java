@@ -6,6 +6,7 @@ import static io.raftkit.client.ServedHosts.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.ssl.util.TrustManagerFactoryWrapper;
 import io.raftkit.Session;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
@@ -19,10 +20,13 @@ import io.raftkit.testkit.contract.LoopbackPorts;
 import io.raftkit.transport.netty.TlsOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +138,36 @@ class BalancedClientIT {
                 .hasMessageContaining("could be a client's: add localhost");
         TlsOptions ofClient = clients.tls(clients, "n1", "localhost");
         assertThatThrownBy(() -> askThroughBalancer(ofClient, separate)).hasMessageContaining("TLS: ");
+    }
+
+    @Test
+    @Tag("full")
+    void aTrustManagerThatJudgesOnlyHandshakesDoesNotWaiveTheNameOfTheHost(@TempDir Path files) throws Exception {
+        Authority shared = new Authority("shared", files);
+        X509TrustManager onlyInHandshakes = new X509TrustManager() {
+            @Override
+            public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+                if (Stream.of(new Throwable().getStackTrace())
+                        .noneMatch(frame -> frame.getClassName().startsWith("sun.security.ssl."))) {
+                    throw new CertificateException("this check needs a connection");
+                }
+            }
+
+            @Override
+            public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+                throw new CertificateException("this trust is only for servers");
+            }
+
+            @Override
+            public X509Certificate[] getAcceptedIssuers() {
+                return new X509Certificate[0];
+            }
+        };
+        TlsOptions ofClient = TlsOptions.of(
+                shared.issue("app").toKeyManagerFactory(), new TrustManagerFactoryWrapper(onlyInHandshakes));
+
+        assertThatThrownBy(() -> askThroughBalancer(shared.tls(shared, "n1"), ofClient))
+                .hasMessageContaining("could be a client's");
     }
 
     private static boolean askThroughBalancer(TlsOptions ofServer, TlsOptions ofClient) throws IOException {

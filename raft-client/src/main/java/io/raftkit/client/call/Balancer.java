@@ -199,7 +199,6 @@ public final class Balancer {
                         || each.getValue().attempts >= maxAttempts(each.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
-        ended.forEach(wanted::remove);
         ended.forEach(server -> endSearch(server, remedy, reason));
     }
 
@@ -217,6 +216,7 @@ public final class Balancer {
     }
 
     private void endSearch(Endpoint server, Remedy remedy, String reason) {
+        wanted.remove(server); // not earlier: the end of another search could begin a second one for this server
         HostConnection connection = client.to(server);
         if (isAny(server) && !reached.isEmpty()) {
             hasExplored = true;

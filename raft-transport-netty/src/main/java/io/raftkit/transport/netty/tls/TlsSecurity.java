@@ -85,7 +85,7 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
     public Optional<String> objectionToUnnamedServer(Channel channel, InetSocketAddress dialled) {
         SSLSession session = channel.pipeline().get(SslHandler.class).engine().getSession();
         try {
-            if (isOnlyForClients(session.getLocalCertificates())
+            if (tellsServersFromClients(session)
                     || CertificateNames.namesHost((X509Certificate) session.getPeerCertificates()[0], dialled)) {
                 return Optional.empty();
             }
@@ -97,18 +97,21 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
                 + " the use clientAuth (docs/SECURITY.md)");
     }
 
-    /** {@code own} is null if the other side has asked for no certificate. */
-    private boolean isOnlyForClients(Certificate @Nullable [] own) throws CertificateException {
-        if (own == null) {
-            return false;
-        }
-        X509Certificate[] chain = Arrays.copyOf(own, own.length, X509Certificate[].class);
+    /** A trust manager of the application may refuse every certificate outside a handshake, which proves nothing. */
+    private boolean tellsServersFromClients(SSLSession session)
+            throws SSLPeerUnverifiedException, CertificateException {
+        Certificate[] own = session.getLocalCertificates(); // null if the other side has asked for none
+        return own != null && !passesAsServer(own) && passesAsServer(session.getPeerCertificates());
+    }
+
+    private boolean passesAsServer(Certificate[] certificates) throws CertificateException {
+        X509Certificate[] chain = Arrays.copyOf(certificates, certificates.length, X509Certificate[].class);
         chain[0].checkValidity();
         try {
             contexts.get().trust().checkServerTrusted(chain, "UNKNOWN"); // the type of all key exchanges in TLS 1.3
-            return false;
-        } catch (CertificateException e) {
             return true;
+        } catch (CertificateException e) {
+            return false;
         }
     }
 
