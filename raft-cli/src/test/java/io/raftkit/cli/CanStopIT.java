@@ -1,8 +1,13 @@
 package io.raftkit.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.client.RaftClient;
+import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
 import io.raftkit.server.RaftServer;
 import io.raftkit.server.RaftServerBuilder;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -98,5 +103,19 @@ class CanStopIT {
         awaitTolerated(0);
         await(1, "in trouble: n3)", "status --can-stop n2 --without n3");
         await(isHost ? 1 : 0, isHost ? "groups may be missing" : "can stop", "status --can-stop n3");
+        if (isHost) {
+            try (RaftClient client = RaftClient.connect(clients.get(0))) {
+                assertThat(HostsOfClient.of(client.hosts())
+                                .survey()
+                                .join()
+                                .hosts()
+                                .values())
+                        .allMatch(host -> host.context().unconnected().equals(List.of(NodeId.of("n3"))));
+            }
+        }
+
+        servers.remove(1).close();
+
+        await(1, "has no healthy majority", "status");
     }
 }

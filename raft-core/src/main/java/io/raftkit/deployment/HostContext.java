@@ -12,8 +12,12 @@ import java.util.List;
  * @param version of RaftKit; empty before 0.4.0
  * @param missing the groups whose leaders count the host as a member, although it has no replica
  * @param others all hosts that it has heard of
+ * @param unconnected the members of its groups to which it cannot send
  */
-public record HostContext(String version, List<Risk> risks, List<GroupId> missing, List<NodeId> others) {
-    public static final HostContext NONE = new HostContext(RaftKitVersion.current(), List.of(), List.of(), List.of());
-    public static final HostContext OF_EARLIER_RELEASE = new HostContext("", List.of(), List.of(), List.of());
+public record HostContext(
+        String version, List<Risk> risks, List<GroupId> missing, List<NodeId> others, List<NodeId> unconnected) {
+    public static final HostContext NONE =
+            new HostContext(RaftKitVersion.current(), List.of(), List.of(), List.of(), List.of());
+    public static final HostContext OF_EARLIER_RELEASE =
+            new HostContext("", List.of(), List.of(), List.of(), List.of());
 }

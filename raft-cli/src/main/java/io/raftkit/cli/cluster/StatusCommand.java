@@ -123,17 +123,9 @@ public final class StatusCommand implements Callable<Integer> {
         return isHealthy ? 0 : 1;
     }
 
-    private static Optional<Integer> toleratedFailures(ClusterAccess servers, Map<String, ServerView> nodes) {
-        try {
-            return Optional.of(WorkingVoters.of(servers, nodes).toleratedFailures());
-        } catch (IOException e) {
-            return Optional.empty(); // the table shows why, and must appear all the same
-        }
-    }
-
     private boolean show(ClusterAccess servers) throws IOException {
         Map<String, ServerView> nodes = servers.servers();
-        Optional<Integer> tolerated = toleratedFailures(servers, nodes);
+        Optional<Integer> tolerated = WorkingVoters.toleratedFailures(servers, nodes);
         Table table = new Table("NODE", "ROLE", "TERM", "COMMITTED", "APPLIED", "CONNECTED TO", "PROBLEM");
         ObjectNode document = Cluster.JSON.createObjectNode();
         VersionHolds holds = new VersionHolds(nodes);
@@ -151,13 +143,14 @@ public final class StatusCommand implements Callable<Integer> {
                     String.join(", ", view.connected()),
                     RiskSummary.problem(view.reason(), view.risks()));
         });
-        tolerated.ifPresent(count -> table.annotate("  (" + WorkingVoters.text(count) + ")"));
+        String basis = WorkingVoters.areSecondHand(nodes) ? ", judged by connections" : "";
+        tolerated.ifPresent(count -> table.annotate("  (" + WorkingVoters.text(count) + basis + ")"));
         table.annotate(VersionSummary.ofNodes(document) + RiskSummary.note(risks(nodes)));
         cluster.print(document, table);
         if (!cluster.isJson()) {
             holds.table().ifPresent(this::note);
         }
-        if (nodes.values().stream().anyMatch(view -> view.seenBy() != null) && !cluster.isJson()) {
+        if (WorkingVoters.areSecondHand(nodes) && !cluster.isJson()) {
             cluster.out()
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
             cluster.out().println("To see their problems, run this on their machines, or use --client.");

@@ -13,6 +13,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeGauges;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftKitVersion;
@@ -151,7 +152,22 @@ public final class HostOperations {
         return LocalHost.of(host)
                 .facts()
                 .with(new HostContext(
-                        RaftKitVersion.current(), host.risks(), List.copyOf(host.missing()), List.copyOf(others)));
+                        RaftKitVersion.current(),
+                        host.risks(),
+                        List.copyOf(host.missing()),
+                        List.copyOf(others),
+                        unconnected()));
+    }
+
+    private List<NodeId> unconnected() {
+        Set<NodeId> peers = new TreeSet<>(host.peers());
+        host.stored().stream()
+                .takeWhile(group -> !peers.isEmpty())
+                .flatMap(group -> host.node(group).stream())
+                .flatMap(node -> node.gauges().peers().stream())
+                .filter(NodeGauges.Peer::isConnected)
+                .forEach(peer -> peers.remove(peer.id()));
+        return List.copyOf(peers);
     }
 
     /** Runs a step of a job. */

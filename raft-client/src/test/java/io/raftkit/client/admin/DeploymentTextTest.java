@@ -42,7 +42,12 @@ class DeploymentTextTest {
         NodeStatus status = new NodeStatus(
                 N1.id(), ServerRole.FOLLOWER, 1, null, 2, 2, 1, 3, 0, new Configuration(CLUSTER, members), 1);
         return new HostFacts(N1, "", true, 3, List.of(new ReplicaFacts(GROUP, Incarnation.UNKNOWN, status, problem)))
-                .with(new HostContext("0.4.0", List.of(new Risk(Risk.Kind.SETUP, "~")), List.of(GROUP), List.of()));
+                .with(new HostContext(
+                        "0.4.0",
+                        List.of(new Risk(Risk.Kind.SETUP, "~")),
+                        List.of(GROUP),
+                        List.of(),
+                        List.of(NodeId.of("n2"))));
     }
 
     @Test
