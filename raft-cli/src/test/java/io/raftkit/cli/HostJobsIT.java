@@ -114,5 +114,6 @@ class HostJobsIT {
         assertThat(replicas()).containsExactly(0, 6, 6, 6);
         assertThat(Tool.run("status", "--client", clients.get(0)).output()).contains("zone c: n3, n4", "drained: n1");
         assertThat(exits(0, "host undrain n1" + overHttp)).contains("mark as not drained");
+        assertThat(exits(0, "drain n2" + atClientPorts)).contains("a majority is in zone c");
     }
 }

@@ -28,6 +28,9 @@ public record DrainHost(NodeId host, List<NodeId> targets) implements Goal {
         Plan plan = marking(survey, host, true);
         Planner planner = new Planner(survey).onlyTo(targets).avoid(failed);
         for (Relocation group : Relocation.all(survey, plan)) {
+            if (!group.isSuperseded() && !group.requireKnownMembers()) {
+                continue;
+            }
             if (!group.isMember(host) || group.isSuperseded()) {
                 CleanHost.clean(group, host);
             } else if (group.requireReady()) {

@@ -29,7 +29,7 @@ public record FillHost(NodeId host) implements Goal {
         Planner planner = new Planner(survey).onlyTo(List.of(host)).avoid(failed);
         SortedMap<NodeId, Queue<Offer>> offers = new TreeMap<>();
         for (Relocation group : Relocation.all(survey, plan)) {
-            if (group.isSuperseded()) {
+            if (group.isSuperseded() || !group.requireKnownMembers()) {
                 continue;
             }
             if (group.voters().contains(host) || group.isLearner(host)) {
@@ -89,8 +89,7 @@ public record FillHost(NodeId host) implements Goal {
     private static final class Offer {
         static final Comparator<Offer> RANK = Comparator.comparing((Offer offer) -> !offer.mendsZones)
                 .thenComparing(offer -> !offer.isBegun)
-                .thenComparingInt(offer -> offer.failures)
-                .thenComparing(offer -> !offer.isSettled);
+                .thenComparingInt(offer -> offer.failures);
         static final Comparator<Offer> ORDER = RANK.thenComparing(offer -> offer.group.name());
 
         final Relocation group;
@@ -99,7 +98,6 @@ public record FillHost(NodeId host) implements Goal {
         final boolean mendsZones;
         final int failures;
         final boolean isBegun;
-        final boolean isSettled;
 
         Offer(Relocation group, NodeId source, Survey survey, Planner planner, NodeId target) {
             List<NodeId> staying = group.votersWithout(source);
@@ -112,7 +110,6 @@ public record FillHost(NodeId host) implements Goal {
                     && !Slips.answering(survey, target).zone().isEmpty();
             this.failures = planner.failures(target, group.name());
             this.isBegun = planner.isCatchingUp(target, group.name());
-            this.isSettled = group.isSettled();
         }
     }
 }

@@ -17,6 +17,11 @@ public interface Goal {
     /** Throws an {@code InvalidRequestException} if the request does not fit the first survey. */
     default void check(Survey survey) {}
 
+    /** Warnings about the request, from the first survey. */
+    default List<String> doubts(Survey survey) {
+        return List.of();
+    }
+
     /** The hosts that need not answer. */
     default Set<NodeId> lost() {
         return Set.of();

@@ -24,7 +24,9 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
         return hosts.survey().thenApply(survey -> {
             requireSteps(survey);
             goal.check(survey);
-            return goal.plan(complete(survey), List.of());
+            Plan plan = goal.plan(complete(survey), List.of());
+            goal.doubts(survey).forEach(plan::warn);
+            return plan;
         });
     }
 

@@ -26,6 +26,7 @@ import java.util.TreeSet;
  * <ol>
  *   <li>the fewest members of the group in its zone; a host without a zone is a zone of its own
  *   <li>the fewest failed attempts to give it this group
+ *   <li>it has no spare of the group, which would be used up
  *   <li>it is catching up already, after an interrupted move
  *   <li>the fewest groups
  *   <li>the fewest groups in common with the other members, so that many hosts share the work when one dies
@@ -42,6 +43,7 @@ public final class Planner {
     private final Map<List<NodeId>, Integer> common = new HashMap<>();
     private final Map<String, List<NodeId>> failures = new HashMap<>();
     private final Map<GroupId, Set<NodeId>> catchingUp = new HashMap<>();
+    private final Map<GroupId, List<NodeId>> spares = new HashMap<>();
 
     public Planner(Survey survey) {
         this(survey, Set.of());
@@ -57,6 +59,10 @@ public final class Planner {
                 count(configuration.voters());
             }
             reserveRoom(group);
+            group.members().stream()
+                    .filter(group::hasSpareOn)
+                    .forEach(host -> spares.computeIfAbsent(group.name(), name -> new ArrayList<>())
+                            .add(host));
             configuration.members().stream()
                     .filter(member -> !member.isVoter() && group.replicas().containsKey(member.id()))
                     .forEach(member -> catchingUp
@@ -135,6 +141,8 @@ public final class Planner {
                 .filter(host -> !staying.contains(host) && !excluded.contains(host) && takes(host, group))
                 .min(Comparator.comparingInt((NodeId host) -> inZoneOf(host, staying))
                         .thenComparingInt(host -> failures(host, group))
+                        .thenComparing(
+                                host -> spares.getOrDefault(group, List.of()).contains(host))
                         .thenComparing(host -> !isCatchingUp(host, group))
                         .thenComparingInt(this::load)
                         .thenComparingInt(host -> inCommon(host, staying))

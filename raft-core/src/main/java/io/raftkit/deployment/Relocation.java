@@ -102,8 +102,11 @@ final class Relocation {
         return configuration.member(host).map(Member::suffrage).orElse(null) == Suffrage.LEARNER;
     }
 
-    boolean isSettled() {
-        return group.isSettled();
+    /** Whether the members are certain, or the group waits to begin. If not, the plan says why. */
+    boolean requireKnownMembers() {
+        boolean isWaiting = configuration.members().isEmpty()
+                && group.replicas().values().stream().allMatch(replica -> replica.status() != null);
+        return isWaiting || group.isSettled() || requireReady();
     }
 
     /** Whether the members can be changed now. If not, the plan says why. */
@@ -119,7 +122,7 @@ final class Relocation {
                     "no majority of the voters answers with a replica: start their hosts, or if those"
                             + " are lost for good, run 'raftkit group recover --lost HOST,..'."
                             + " The rest of a deleted group needs 'raftkit group remove NAME --host HOST'");
-        } else if (!isSettled()) {
+        } else if (!group.isSettled()) {
             plan.await(name(), group.leader().isEmpty() ? "it has no leader" : "its leader or members are changing");
         } else {
             return true;
@@ -136,7 +139,7 @@ final class Relocation {
         Set<NodeId> unfit = new TreeSet<>(excluded);
         unfit.add(source);
         survey.hosts().keySet().stream()
-                .filter(id -> hasNamesake(id) || isLearner(id))
+                .filter(id -> hasNamesake(id) || (voters.contains(source) ? awaitsVote(id) : isLearner(id)))
                 .forEach(unfit::add);
         Optional<Endpoint> target = planner.choose(name(), votersWithout(source), unfit);
         if (target.isEmpty()) {

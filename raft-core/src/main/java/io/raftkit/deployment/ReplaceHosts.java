@@ -34,12 +34,18 @@ public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements G
             if (survey.hosts().containsKey(host)) {
                 throw new InvalidRequestException("host " + host + " answers, so it is not dead. To retire it, run"
                         + " 'raftkit host drain " + host + "'. If it has lost its disk, add --to " + host);
-            } else if (!survey.silent().containsKey(host)) {
-                throw new InvalidRequestException("no host or group knows host " + host + ": it is replaced already,"
-                        + " or its id is wrong. See 'raftkit status'");
             }
         }
         targets.forEach(host -> Slips.requireTarget(survey, host));
+    }
+
+    /** Not refused, so that a finished job can be repeated. With a wrong id, the host that is dead fails the survey. */
+    @Override
+    public List<String> doubts(Survey survey) {
+        return lost().stream()
+                .filter(host -> !survey.silent().containsKey(host))
+                .map(host -> "no host or group knows host " + host + ": it is replaced already, or its id is wrong")
+                .toList();
     }
 
     @Override
@@ -49,7 +55,7 @@ public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements G
         for (Relocation group : Relocation.all(survey, plan)) {
             List<NodeId> gone =
                     dead.stream().filter(host -> isGone(group, host)).toList();
-            if (gone.isEmpty() || group.isSuperseded() || !group.requireReady()) {
+            if (group.isSuperseded() || !group.requireKnownMembers() || gone.isEmpty() || !group.requireReady()) {
                 continue;
             }
             for (NodeId host : gone) {

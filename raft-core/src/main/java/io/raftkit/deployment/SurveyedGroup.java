@@ -45,10 +45,16 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
         return leader != null
                 && !configuration.isJoint()
                 && leader.commitIndex() >= leader.configurationIndex()
-                && replicas.values().stream()
-                        .map(ReplicaFacts::status)
-                        .noneMatch(each ->
-                                each != null && configuration.concerns(each.id()) && each.term() > leader.term());
+                && statuses().noneMatch(each -> outdates(each, leader));
+    }
+
+    private static boolean outdates(NodeStatus other, NodeStatus leader) {
+        return (other.term() > leader.term() && leader.configuration().concerns(other.id()))
+                || (other.term() >= leader.term()
+                        && other.commitIndex() > leader.commitIndex()
+                        && !other.configuration()
+                                .members()
+                                .equals(leader.configuration().members()));
     }
 
     /** Whether this group was recovered or restored from the other. False both ways if the ids do not prove it. */

@@ -87,6 +87,11 @@ public final class NodeMonitor {
                         .isPresent();
     }
 
+    /** See {@code MemberPolicy.freePlaces}. */
+    public int freePlaces(Configuration configuration) {
+        return settings.memberPolicy().freePlaces(configuration);
+    }
+
     /** See {@code RaftNode.health}. */
     public NodeHealth health() {
         NodeComponent started = node.get();

@@ -131,7 +131,7 @@ final class FakeHosts implements Hosts {
     private ReplicaFacts replica(GroupId group, Member self, Configuration known, @Nullable NodeId leader) {
         ServerRole role = self.id().equals(leader) ? ServerRole.LEADER : ServerRole.FOLLOWER;
         NodeStatus status = new NodeStatus(self.id(), role, 1, leader, index, index, 1, index, 0, known, index);
-        return new ReplicaFacts(group, self.incarnation(), status, "");
+        return new ReplicaFacts(group, self.incarnation(), status, "").asSpare(self.suffrage() == Suffrage.LEARNER);
     }
 
     void commit(GroupId group, Configuration next) {

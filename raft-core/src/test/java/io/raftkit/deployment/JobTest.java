@@ -16,6 +16,8 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JobTest {
     private static final NodeId N1 = NodeId.of("n1");
@@ -174,6 +176,46 @@ class JobTest {
         assertThat(hosts.groups.values()).allMatch(group -> group.concerns(N1) == group.concerns(N2));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void groupWhoseMembersAreUncertainIsNotDone(boolean isStopped) {
+        hosts.leaderless.add(FIRST);
+        if (isStopped) {
+            hosts.zones
+                    .keySet()
+                    .forEach(id -> hosts.disk(id)
+                            .computeIfPresent(
+                                    FIRST,
+                                    (group, old) -> new ReplicaFacts(
+                                            group, old.incarnation(), null, "stopped", old.cluster())));
+        }
+
+        fails(new FillHost(N5), "group g-0");
+        fails(new DrainHost(N5, List.of()), "group g-0");
+        hosts.down.add(N4);
+        fails(new ReplaceHosts(List.of(N4), List.of()), "group g-0");
+    }
+
+    @Test
+    void replacementOfAForgottenHostWarnsAndFailsOnlyIfAnotherIsDead() {
+        Goal goal = new ReplaceHosts(List.of(NodeId.of("n9")), List.of());
+        assertThat(hosts.reach(goal)).singleElement().asString().contains("its id is wrong");
+
+        hosts.down.add(N1);
+        fails(goal, "host n1 has not answered");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void spareIsUsedUpOnlyIfNoOtherHostIsLeft(boolean isLast) {
+        hosts.commit(
+                FIRST, hosts.configuration(FIRST).with(hosts.arrive(FIRST, N4).with(Suffrage.LEARNER)));
+
+        hosts.start(new DrainHost(N1, isLast ? List.of(N4) : List.of()), 1000).cancel(false);
+
+        assertThat(hosts.configuration(FIRST).voters()).contains(isLast ? N4 : N5);
+    }
+
     @Test
     void cleaningWithoutALeaderDeletesNothing() {
         hosts.down.add(N1);
@@ -224,7 +266,6 @@ class JobTest {
         hosts.drained.add(N5);
 
         fails(new ReplaceHosts(List.of(N1), List.of()), "n1 answers", "--to n1");
-        fails(new ReplaceHosts(List.of(unknown), List.of()), "its id is wrong");
         fails(new CleanHost(unknown), "n9 is unknown");
         fails(DrainHost.undo(unknown), "n9 is unknown");
         fails(new DrainHost(N1, List.of(unknown)), "n9 is unknown");

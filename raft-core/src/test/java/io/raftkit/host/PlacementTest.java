@@ -22,6 +22,8 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -139,6 +141,54 @@ class PlacementTest {
 
         hosts.await("no replica", () -> hosts.host("n4").stored().isEmpty());
         assertVoters("n1", "n2", "n3");
+    }
+
+    @Test
+    void targetThatCannotSaveTheOrderCreatesNoReplica(@TempDir Path directory) throws IOException {
+        restart("n4", directory);
+        Files.createFile(directory.resolve("moves"));
+
+        assertThatThrownBy(() -> hosts.result(drain("n1", "n4"))).hasMessageContaining("cannot change");
+        assertThat(hosts.host("n4").stored()).isEmpty();
+    }
+
+    @Test
+    void markThatIsNotSavedDoesNotCount(@TempDir Path directory) throws IOException {
+        restart("n4", directory);
+        Files.createDirectories(directory.resolve("drained.tmp/obstacle"));
+
+        assertThatThrownBy(() -> run("n4", new Step.MarkDrained(true))).hasMessageContaining("cannot change");
+        assertThat(LocalHost.of(hosts.host("n4")).facts().isDrained()).isFalse();
+    }
+
+    @Test
+    void observerOfAnUnfinishedMoveIsNotMovedOn() {
+        hosts.start("n5");
+        moveUntilObserver();
+        kill("n4");
+
+        assertThatThrownBy(() -> run("n2", new Step.Move(A, cluster, N4, endpoint("n5"))))
+                .hasMessageContaining("has not ended");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "n4"})
+    void groupWithASpareKeepsItsNumberOfVoters(String target) {
+        for (String id : List.of("n1", "n2", "n3", "n4")) {
+            kill(id);
+            start(
+                    id,
+                    builder -> builder.groups(
+                            group -> group.stateMachine(new Text()).keepVoters(3)));
+        }
+        hosts.host("n4").group(A).join(endpoint("n2")).start();
+        hosts.loop.pass(Duration.ofSeconds(10));
+        lead("n2");
+        hosts.host("n1").remove(A);
+
+        run("n3", new Step.Move(A, cluster, N1, endpoint(target)));
+
+        assertThat(configuration().voters()).hasSize(3).contains(N4);
     }
 
     @Test

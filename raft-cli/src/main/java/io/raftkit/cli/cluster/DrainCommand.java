@@ -1,5 +1,7 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.deployment.DrainHost;
+import io.raftkit.deployment.Goal;
 import io.raftkit.deployment.Survey;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
@@ -17,7 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Moves all replicas of a host to other hosts, and waits until it has none.",
-            "The host goes on if this command is interrupted. Repeat it to wait again, or after a failure."
+            "The host goes on if this command is interrupted. Repeat it to wait again, or after a failure.",
+            "If hosts name zones, this runs 'raftkit host drain' instead."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -45,8 +48,18 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        String done = "host " + host + " has no replicas: it can be stopped now";
         try (HostsAccess hosts = servers.hosts()) {
             NodeId source = Objects.requireNonNull(host);
+            if (needsPlanner(hosts.survey())) {
+                Goal goal = new DrainHost(
+                        source,
+                        targets.stream()
+                                .map(each -> NodeId.of(each.split("=", 2)[0]))
+                                .toList());
+                JobOptions.without(lost).run(servers, hosts.forJobs(), goal, done);
+                return 0;
+            }
             hosts.drain(
                     source,
                     targets,
@@ -60,7 +73,14 @@ public final class DrainCommand implements Callable<Integer> {
             }
             lost.requireComplete(survey, "host " + host + " has no replicas");
         }
-        servers.done("host " + host + " has no replicas: it can be stopped now");
+        servers.done(done);
         return 0;
+    }
+
+    /** A host that drains itself does not know the zones of the others. */
+    private static boolean needsPlanner(Survey survey) {
+        return survey.withoutSteps().isEmpty()
+                && survey.hosts().values().stream()
+                        .anyMatch(each -> !each.zone().isEmpty());
     }
 }

@@ -22,6 +22,13 @@ public final class JobOptions {
     @Mixin
     private LostHosts absent = new LostHosts();
 
+    /** For a command that has no {@code --plan}. */
+    static JobOptions without(LostHosts absent) {
+        JobOptions options = new JobOptions();
+        options.absent = absent;
+        return options;
+    }
+
     /** Whether nothing may be changed. */
     public boolean isPlan() {
         return isPlan;

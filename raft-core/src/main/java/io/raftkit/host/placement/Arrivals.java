@@ -13,7 +13,6 @@ import io.raftkit.model.NodeStatus;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +38,7 @@ final class Arrivals {
     private final Site site;
     private final Function<GroupId, GroupPlan> setup;
     private final Function<MoveRequest, Optional<String>> objection;
-    private final BiConsumer<Long, Incarnation> onOffer;
+    private final ProvisionalReplicas provisional;
 
     /** Also used by threads that remove and create replicas. */
     private final Map<Key, Ticket> tickets = new ConcurrentHashMap<>();
@@ -51,17 +50,16 @@ final class Arrivals {
      *
      * @param setup calls the application, which may block, and throws to refuse a group
      * @param objection why the host does not take a replica
-     * @param onOffer hears on the loop which replica a move was offered
      */
     Arrivals(
             Site site,
             Function<GroupId, GroupPlan> setup,
             Function<MoveRequest, Optional<String>> objection,
-            BiConsumer<Long, Incarnation> onOffer) {
+            ProvisionalReplicas provisional) {
         this.site = site;
         this.setup = setup;
         this.objection = objection;
-        this.onOffer = onOffer;
+        this.provisional = provisional;
     }
 
     /** From any thread. */
@@ -92,7 +90,16 @@ final class Arrivals {
             refuse(key, "it has restarted or removed the replica since this move began");
         } else if (creating.size() < MAX_CREATIONS) {
             creating.put(group, key);
-            site.loop().executeApart(() -> create(key, request));
+            var unused = provisional.expect(request.move()).whenComplete((nothing, failure) -> {
+                Optional<String> obstacle =
+                        failure == null ? objection.apply(request) : Optional.of(String.valueOf(failure.getMessage()));
+                if (obstacle.isPresent()) {
+                    refuse(key, obstacle.get());
+                    endCreation(key);
+                } else {
+                    site.loop().executeApart(() -> create(key, request));
+                }
+            });
         } else {
             answer(key, 0, Incarnation.UNKNOWN, 0); // the source asks again
         }
@@ -118,6 +125,9 @@ final class Arrivals {
                     throw new IllegalStateException("the replica was removed since this move began");
                 }
             });
+            site.loop()
+                    .execute(() ->
+                            provisional.created(key.group(), replica.node().incarnation()));
             LOG.info(
                     "{} has created a replica of group {} for a move that {} has begun",
                     site.settings(),
@@ -128,9 +138,14 @@ final class Arrivals {
             LOG.warn("{} refuses group {} from {}: {}", site.settings(), key.group(), key.source(), e.toString());
             refuse(key, e.getMessage() == null ? e.toString() : e.getMessage());
         } finally {
-            tickets.remove(key);
-            site.loop().execute(() -> creating.remove(key.group()));
+            site.loop().execute(() -> endCreation(key));
         }
+    }
+
+    private void endCreation(Key key) {
+        tickets.remove(key);
+        creating.remove(key.group());
+        provisional.endCreation(key.group());
     }
 
     private void describe(Key key, Replica replica, ClusterId expected) {
@@ -142,7 +157,9 @@ final class Arrivals {
         } else if (!cluster.equals(ClusterId.NONE) && !cluster.equals(expected)) {
             refuse(key, "it has a replica of another group with that name: remove that first");
         } else {
-            site.loop().execute(() -> onOffer.accept(key.move(), replica.node().incarnation()));
+            site.loop()
+                    .execute(
+                            () -> provisional.offered(key.move(), replica.node().incarnation()));
             answer(key, 0, replica.node().incarnation(), status.lastApplied());
         }
     }

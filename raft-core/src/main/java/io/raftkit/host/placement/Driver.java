@@ -93,6 +93,15 @@ final class Driver {
         return !isOver() && mayAdd && order.target().incarnation().equals(replica);
     }
 
+    /** Whether this observer is only a member until it gets a vote, or this move fails. */
+    boolean stages(Member observer) {
+        Member source = order.source();
+        return !isOver()
+                && isProvisional
+                && order.target().incarnation().equals(observer.incarnation())
+                && (source == null || source.suffrage() != Suffrage.OBSERVER);
+    }
+
     void standIn(boolean value) {
         standsIn = value;
     }
@@ -201,7 +210,8 @@ final class Driver {
             return members.isVoter(target);
         }
         if (order.isRepair()) {
-            return isAdded(members) && (present.isVoter() || (!source.isVoter() && hasCaughtUp()));
+            boolean needsNoVote = !source.isVoter() || freePlaces(members) == 0; // a spare has taken its place
+            return isAdded(members) && (present.isVoter() || (needsNoVote && hasCaughtUp()));
         }
         return !members.concerns(source.id())
                 && (present.suffrage() != Suffrage.OBSERVER || source.suffrage() == Suffrage.OBSERVER);
@@ -220,7 +230,7 @@ final class Driver {
                             ? new Outcome(State.ABANDONED, "the replica of " + source.id() + " was replaced meanwhile")
                             : noMember(source.id()));
         }
-        if (!order.isRepair() && members.concerns(target) && !isObserver(members)) {
+        if (!order.isRepair() && members.concerns(target) && !isObserver(members) && !promotesSpare(members, source)) {
             return Optional.of(new Outcome(State.INVALID, target + " is a member already"));
         }
         return Optional.ofNullable(failure);
@@ -238,6 +248,16 @@ final class Driver {
         return members.member(target)
                 .filter(member -> member.suffrage() == Suffrage.OBSERVER)
                 .isPresent();
+    }
+
+    private boolean promotesSpare(Configuration members, Member source) {
+        return members.isVoter(source.id()) && !members.isVoter(target) && freePlaces(members) <= 0;
+    }
+
+    private int freePlaces(Configuration members) {
+        return site.replica(order.group(), order.cluster())
+                .map(replica -> replica.node().monitor().freePlaces(members))
+                .orElse(Integer.MAX_VALUE);
     }
 
     private boolean mustLeave(Configuration members) {

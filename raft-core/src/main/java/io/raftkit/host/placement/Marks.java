@@ -35,7 +35,6 @@ final class Marks {
     private final @Nullable Path root;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private volatile boolean isDrained;
-    private volatile boolean isUnsaved;
 
     Marks(Site site, @Nullable Path root) {
         this.site = site;
@@ -67,31 +66,23 @@ final class Marks {
         return isDrained;
     }
 
-    /** Takes effect at once, and completes when it is durable. The file is empty, so that a full disk takes it. */
+    /** Takes effect when it is durable. The file is empty, so that most full disks take it. */
     CompletableFuture<Void> setDrained(boolean value) {
-        isDrained = value;
+        if (root == null) {
+            isDrained = value;
+        }
         return change(DRAINED, file -> {
-            isUnsaved = true;
             if (value) {
                 DurableFiles.write(file, Bytes.EMPTY);
             } else {
                 DurableFiles.delete(file);
             }
-            isUnsaved = false;
+            isDrained = value;
         });
     }
 
-    /** Repeats a {@link #setDrained} that has failed. From any thread. */
-    void spaceFreed() {
-        if (isUnsaved) {
-            site.loop().execute(() -> {
-                var unused = setDrained(isDrained);
-            });
-        }
-    }
-
-    void keep(Order order) {
-        var unused = change(MOVES, directory -> {
+    CompletableFuture<Void> keep(Order order) {
+        return change(MOVES, directory -> {
             DurableFiles.createDirectories(directory);
             DurableFiles.write(directory.resolve(order.group() + SUFFIX), Notes.encode(order));
         });

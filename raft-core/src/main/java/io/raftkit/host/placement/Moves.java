@@ -71,6 +71,7 @@ final class Moves {
             }
             return present;
         }
+        refuseStagedSource(order);
         Move move = new Move(site, replica, driver(order));
         byGroup.put(group, move);
         byNumber.put(number, move);
@@ -83,6 +84,17 @@ final class Moves {
         });
         move.start();
         return move;
+    }
+
+    /** Its successor would stay an observer for good. */
+    private void refuseStagedSource(Order order) {
+        Member source = order.source();
+        if (source != null
+                && source.suffrage() == Suffrage.OBSERVER
+                && drivers.values().stream().anyMatch(driver -> driver.stages(source))) {
+            throw new ConfigurationConflictException(
+                    order.failure("its move to " + source.id() + " has not ended. Repeat this later"));
+        }
     }
 
     /** An earlier move may have given the suffrage of this source to the target. */

@@ -38,6 +38,10 @@ sealed interface Note {
             return new Order(number, group, cluster, source, target.with(ofTarget), members, provisional, awaited);
         }
 
+        Order withNumber(long other) {
+            return new Order(other, group, cluster, source, target, members, isProvisional, isAwaited);
+        }
+
         boolean hasReplica() {
             return !target.incarnation().equals(Incarnation.UNKNOWN);
         }

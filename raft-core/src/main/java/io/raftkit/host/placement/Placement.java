@@ -75,21 +75,15 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         this.marks = new Marks(site, directory == null ? null : directory.root());
         this.moves = new Moves(site);
         this.discards = new Discards(site, moves);
-        this.provisional = new ProvisionalReplicas(site, marks, discards);
-        this.arrivals = new Arrivals(
-                site,
-                setup,
-                this::objection,
-                (move, replica) -> moves.order(move).ifPresent(order -> provisional.offered(order, replica)));
-        this.balance = new LeaderBalance(site, group -> isClosed || isDrained() || moves.isLeaving(group));
+        this.provisional = new ProvisionalReplicas(site, marks, moves, discards);
+        this.arrivals = new Arrivals(site, setup, this::objection, provisional);
+        this.balance = new LeaderBalance(
+                site, group -> isClosed || isDrained() || !drained.isDone() || moves.isLeaving(group));
     }
 
     /** Call this after the stored groups have started. */
     public void start() {
-        List<Note.Order> unfinished = marks.read();
-        if (!unfinished.isEmpty()) {
-            site.loop().execute(() -> unfinished.forEach(provisional::watch));
-        }
+        marks.read().forEach(provisional::resume);
         site.replicas().observe(this);
         site.transport().listen(this);
         site.loop().execute(balance::start);
@@ -210,7 +204,6 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     @Override
     public void removed(GroupId group) {
         arrivals.removed(group);
-        marks.spaceFreed();
     }
 
     /** See {@code RaftHost.move}. */
