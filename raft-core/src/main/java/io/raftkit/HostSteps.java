@@ -46,11 +46,12 @@ final class HostSteps extends LocalHost {
                     .map(failure -> ": " + failure.getMessage())
                     .orElse("");
             return new ReplicaFacts(
-                    group,
-                    replicas.incarnation(group).orElse(Incarnation.UNKNOWN),
-                    null,
-                    "it is stored, but not started" + cause,
-                    host.storedCluster(group));
+                            group,
+                            replicas.incarnation(group).orElse(Incarnation.UNKNOWN),
+                            null,
+                            "it is stored, but not started" + cause,
+                            host.storedCluster(group))
+                    .asMoving(placement.isMoving(group));
         }
         NodeStatus status = replica.node().monitor().status();
         NodeHealth health = replica.node().monitor().health();
@@ -62,6 +63,7 @@ final class HostSteps extends LocalHost {
                         status.configuration().clusterId())
                 .withFirstMembers(firstMembers(group))
                 .asSpare(replica.node().monitor().isSpareIn(status.configuration()))
+                .asMoving(placement.isMoving(group))
                 .withLastTerm(replica.node().monitor().lastTerm());
     }
 

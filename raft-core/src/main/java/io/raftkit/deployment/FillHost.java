@@ -35,6 +35,7 @@ public record FillHost(NodeId host) implements Goal {
             if (group.voters().contains(host) || group.isLearner(host)) {
                 finish(group, survey);
             } else if (!group.hasNamesake(host)) {
+                group.awaitMoves();
                 group.voters().stream()
                         .filter(id -> survey.hosts().containsKey(id))
                         .map(source -> new Offer(group, source, survey, planner, host))

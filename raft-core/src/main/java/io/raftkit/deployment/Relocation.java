@@ -130,6 +130,13 @@ final class Relocation {
         return false;
     }
 
+    /** The move of an interrupted run goes on, and leaves its source's replica for this run to delete. */
+    void awaitMoves() {
+        if (group.replicas().values().stream().anyMatch(ReplicaFacts::isMoving)) {
+            plan.await(name(), "an earlier move has not ended");
+        }
+    }
+
     private boolean lacksMajority(Set<NodeId> all) {
         return !all.isEmpty() && all.stream().filter(this::holdsMember).count() <= all.size() / 2;
     }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstMembers those with which it waits to begin a new group; otherwise none
  * @param lastTerm the term of its last entry; 0 if it does not run
  * @param isSpare whether it is a learner that gets no vote for now
+ * @param isMoving whether its host has begun a move of the group that has not ended, or is the target of one
  */
 public record ReplicaFacts(
         GroupId group,
@@ -29,7 +30,8 @@ public record ReplicaFacts(
         ClusterId cluster,
         List<Endpoint> firstMembers,
         long lastTerm,
-        boolean isSpare) {
+        boolean isSpare,
+        boolean isMoving) {
     /** With this, the facts of 10,000 failed replicas fit into a frame. */
     private static final int MAX_PROBLEM_CHARACTERS = 400;
 
@@ -39,7 +41,7 @@ public record ReplicaFacts(
 
     public ReplicaFacts(
             GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
-        this(group, incarnation, status, problem, cluster, List.of(), 0, false);
+        this(group, incarnation, status, problem, cluster, List.of(), 0, false, false);
     }
 
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
@@ -52,18 +54,22 @@ public record ReplicaFacts(
     }
 
     public ReplicaFacts withLastTerm(long term) {
-        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, term, isSpare);
+        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, term, isSpare, isMoving);
     }
 
     public ReplicaFacts asSpare(boolean value) {
-        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, lastTerm, value);
+        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, lastTerm, value, isMoving);
+    }
+
+    public ReplicaFacts asMoving(boolean value) {
+        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, lastTerm, isSpare, value);
     }
 
     /** Keeps the members only while the group has not begun. */
     public ReplicaFacts withFirstMembers(List<Endpoint> first) {
         return status == null || !members().isEmpty()
                 ? this
-                : new ReplicaFacts(group, incarnation, status, problem, cluster, first, lastTerm, isSpare);
+                : new ReplicaFacts(group, incarnation, status, problem, cluster, first, lastTerm, isSpare, isMoving);
     }
 
     /** The sorted members that it knows; none if it does not run. */

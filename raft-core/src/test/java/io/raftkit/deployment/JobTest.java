@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Suffrage;
 import java.util.List;
@@ -101,6 +102,13 @@ class JobTest {
         hosts.reach(new FillHost(added));
 
         assertThat(hosts.disk(added)).hasSize(10);
+    }
+
+    @Test
+    void fillWaitsForTheMoveOfAnInterruptedRun() {
+        hosts.disk(N5).put(FIRST, new ReplicaFacts(FIRST, Incarnation.UNKNOWN, null, "").asMoving(true));
+
+        fails(new FillHost(N5), "group g-0: an earlier move has not ended");
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The moves that this host has begun, at most one for each group, and those that it would drive as a leader. */
@@ -26,7 +27,7 @@ final class Moves {
     private static final int MAX_DRIVERS = 100_000;
 
     private final Site site;
-    private final Map<GroupId, Move> byGroup = new HashMap<>();
+    private final Map<GroupId, Move> byGroup = new ConcurrentHashMap<>();
     private final Map<Long, Move> byNumber = new HashMap<>();
     private final Map<Long, Driver> drivers = new HashMap<>();
     private final Set<NodeId> silent = new HashSet<>();
@@ -114,6 +115,11 @@ final class Moves {
     /** Whether a move has failed because this target did not answer, and it is still not connected. */
     boolean wasSilent(NodeId target) {
         return silent.contains(target) && !site.transport().isHost(target);
+    }
+
+    /** From any thread. */
+    boolean contains(GroupId group) {
+        return byGroup.containsKey(group);
     }
 
     /** Whether this host has asked to give up its replica. */

@@ -150,6 +150,11 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         return marks.isDrained();
     }
 
+    /** See {@code ReplicaFacts.isMoving}. */
+    public boolean isMoving(GroupId group) {
+        return moves.contains(group) || provisional.contains(group);
+    }
+
     /** How many more replicas this host takes, unless it is drained. */
     public int room() {
         return isDiskFull.getAsBoolean() ? 0 : site.replicas().room();

@@ -14,6 +14,7 @@ import io.raftkit.model.Suffrage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ final class ProvisionalReplicas {
     private final Marks marks;
     private final Moves moves;
     private final Discards discards;
-    private final Map<GroupId, Watch> byGroup = new HashMap<>();
+    private final Map<GroupId, Watch> byGroup = new ConcurrentHashMap<>();
 
     /** The orders whose replicas are being created. */
     private final Map<GroupId, Order> expected = new HashMap<>();
@@ -36,6 +37,11 @@ final class ProvisionalReplicas {
         this.marks = marks;
         this.moves = moves;
         this.discards = discards;
+    }
+
+    /** From any thread. */
+    boolean contains(GroupId group) {
+        return byGroup.containsKey(group);
     }
 
     /** Completes on the loop when the replica of this move may be created. A host of 0.3.0 sends no order. */
