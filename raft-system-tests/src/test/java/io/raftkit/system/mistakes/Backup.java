@@ -56,7 +56,7 @@ final class Backup {
         }
         Site site = operator.site();
         Server trial = new Server(NodeId.of("trial"), site.newPath("trial"), site.setup());
-        Site.Exit exit = site.raftkit(
+        Exit exit = site.raftkit(
                 "restore",
                 file,
                 "--id",

@@ -22,7 +22,7 @@ final class Scenario {
         this.dice = dice;
     }
 
-    static Procedure firstProcedure(long seed) {
+    private static Procedure firstProcedure(long seed) {
         return List.of(Procedure.values()).get(Math.floorMod(seed, Procedure.values().length));
     }
 
@@ -42,13 +42,13 @@ final class Scenario {
             } catch (AssertionError | IOException | RuntimeException e) {
                 site.note("at the failure:");
                 site.noteServers();
-                throw new AssertionError(e + "\n" + site.journal() + "\nreplay: " + replay(seed), e);
+                throw new AssertionError(e + "\n" + site.journal() + replay("every*", seed), e);
             }
         }
     }
 
-    private static String replay(long seed) {
-        return "mvn -pl raft-system-tests -am verify -Dtest=None -Dit.test=MistakesIT"
+    static String replay(String method, long seed) {
+        return "\nreplay: mvn -pl raft-system-tests -am verify -Dtest=None '-Dit.test=MistakesIT#" + method + "'"
                 + " -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false"
                 + " -Draftkit.seed=" + seed;
     }

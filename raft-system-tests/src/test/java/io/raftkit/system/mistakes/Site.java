@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.raftkit.cli.Main;
 import io.raftkit.model.NodeId;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -15,26 +14,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** The machines of one seed, the command line, and a journal of what has happened. */
 final class Site implements AutoCloseable {
-    /** The result of a command; the output includes its errors. */
-    record Exit(int code, String output) {
-        boolean isSuccess() {
-            return code == 0;
-        }
-    }
-
-    private static final Logger LOG = LoggerFactory.getLogger(Site.class);
-
     private final Path root;
     private final Setup setup;
     private final List<Server> servers = new ArrayList<>();
     private final List<Server> members = new ArrayList<>();
-    private final List<String> journal = new ArrayList<>();
+    private final Journal journal;
 
     /** Built once, because that takes longer than most commands. Each run resets the options. */
     private final CommandLine commandLine = Main.commandLine();
@@ -44,6 +32,7 @@ final class Site implements AutoCloseable {
     Site(Path root, Setup setup) throws IOException {
         this.root = Files.createDirectories(root);
         this.setup = setup;
+        journal = new Journal(root);
         Stream.generate(this::newServer).limit(3).forEach(members::add);
     }
 
@@ -93,12 +82,8 @@ final class Site implements AutoCloseable {
                 () -> tool.setOut(writer).setErr(writer).execute(words),
                 () -> "raftkit " + String.join(" ", words) + ": " + output);
         Exit exit = new Exit(code, output.toString());
-        note("    $ raftkit " + String.join(" ", words)
-                + (exit.isSuccess() ? "" : "\n" + exit.output().indent(6).stripTrailing()));
-        if (exit.code() > 1 || exit.output().contains("unexpected failure")) {
-            throw new AssertionError("raftkit " + command + " has neither worked nor refused");
-        }
-        return exit;
+        journal.note(String.join(" ", words), exit);
+        return exit.requireOrderly(command);
     }
 
     /** Runs {@code status} with the client ports of all running servers. */
@@ -109,8 +94,7 @@ final class Site implements AutoCloseable {
     }
 
     void note(String line) {
-        LOG.info("{}", line);
-        journal.add(line);
+        journal.note(line);
     }
 
     void noteServers() {
@@ -118,7 +102,7 @@ final class Site implements AutoCloseable {
     }
 
     String journal() {
-        return String.join("\n", journal).replace(root + File.separator, "");
+        return journal.toString();
     }
 
     @Override
