@@ -61,9 +61,10 @@ final class JobPorts implements Hosts {
 
     private <T> CompletableFuture<T> ask(SimulatedHost host, Function<LocalHost, CompletableFuture<T>> request) {
         CompletableFuture<T> answer = new CompletableFuture<>();
+        RaftHost connected = host.isUp() ? host.raft() : null; // no request outlives its connection
         boolean isLate = !deployment.isCalm() && random.nextInt(20) == 0;
         deployment.later(random.nextLong(isLate ? 5 * deployment.timeout() : deployment.timeout() / 10), () -> {
-            if (!host.isActive()) {
+            if (!host.isActive() || host.raft() != connected) {
                 answer.completeExceptionally(new UnreachableException(host.id() + " does not answer"));
                 return;
             }
