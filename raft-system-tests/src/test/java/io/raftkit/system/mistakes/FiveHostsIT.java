@@ -31,6 +31,7 @@ class FiveHostsIT {
 
     private final Logger log = (Logger) LoggerFactory.getLogger("io.raftkit");
     private final @Nullable Level level = log.getLevel();
+    private final Logger progress = (Logger) LoggerFactory.getLogger(Journal.class);
     private final FleetOperator operator;
     private final FleetOracle oracle;
     private final Fleet fleet;
@@ -55,6 +56,7 @@ class FiveHostsIT {
 
     private void liveThroughEachJob(int groups) throws IOException {
         log.setLevel(Level.toLevel(System.getProperty("raftkit.log"), Level.OFF));
+        progress.setLevel(Level.INFO);
         try (operator) {
             create(groups);
             replaceCleanAndFill(fleet.hosts().get(0));
@@ -64,6 +66,7 @@ class FiveHostsIT {
             assertThat(recover()).as("also those that a survivor has missed").hasSizeGreaterThan(givenUp.size());
         } finally {
             log.setLevel(level);
+            progress.setLevel(null);
             Path target = Files.createDirectories(Path.of("target"));
             Files.writeString(target.resolve("five-hosts-" + groups + ".txt"), operator.journal() + "\n");
         }
