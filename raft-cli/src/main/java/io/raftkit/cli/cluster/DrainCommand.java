@@ -1,5 +1,7 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.deployment.DrainHost;
+import io.raftkit.deployment.Goal;
 import io.raftkit.deployment.Survey;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
@@ -17,7 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Moves all replicas of a host to other hosts, and waits until it has none.",
-            "The host goes on if this command is interrupted. Repeat it to wait again, or after a failure."
+            "The host goes on if this command is interrupted. Repeat it to wait again, or after a failure.",
+            "If hosts name zones, this runs 'raftkit host drain' instead."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -45,22 +48,41 @@ public final class DrainCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        String done = "host " + host + " has no replicas: it can be stopped now";
         try (HostsAccess hosts = servers.hosts()) {
             NodeId source = Objects.requireNonNull(host);
+            if (needsPlanner(hosts.survey())) {
+                Goal goal = new DrainHost(
+                        source,
+                        targets.stream()
+                                .map(each -> NodeId.of(each.split("=", 2)[0]))
+                                .toList());
+                JobOptions.without(lost).run(servers, hosts.forJobs(), goal, done);
+                return 0;
+            }
             hosts.drain(
                     source,
                     targets,
                     left -> servers.progress(HostsSummary.count(left, "replica") + " left on " + host));
-            Survey survey = hosts.survey();
-            int lacking = new Deployment(survey).lacking(source).size();
+            Deployment deployment = new Deployment(hosts.survey());
+            int lacking = deployment.lacking(source).size();
             if (lacking > 0) {
                 throw new IOException("host " + host + " has no replicas, but is still a member of "
                         + HostsSummary.count(lacking, "group") + ": run 'raftkit group repair " + host
                         + "', and drain it again");
             }
-            lost.requireComplete(survey, "host " + host + " has no replicas");
+            if (deployment.unseen(source).isPresent()) {
+                lost.requireComplete(deployment.survey(), "host " + host + " has no replicas");
+            }
         }
-        servers.done("host " + host + " has no replicas: it can be stopped now");
+        servers.done(done);
         return 0;
+    }
+
+    /** A host that drains itself does not know the zones of the others. */
+    private static boolean needsPlanner(Survey survey) {
+        return survey.withoutSteps().isEmpty()
+                && survey.hosts().values().stream()
+                        .anyMatch(each -> !each.zone().isEmpty());
     }
 }
