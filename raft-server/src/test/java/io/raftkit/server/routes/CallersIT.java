@@ -49,7 +49,7 @@ class CallersIT {
             "POST /members {\"id\": 4, \"addr\": \"127.0.0.1:6004\"}",
             "DELETE /members/3",
             "POST /members/2/readmit",
-            "POST /members/2/replace",
+            "POST /members/2/replace {\"id\": 5, \"addr\": \"127.0.0.1:6005\"}",
             "POST /leader");
 
     private static final Snapshot SNAPSHOT = new Snapshot(
@@ -117,44 +117,44 @@ class CallersIT {
     @Test
     void withBothTokensEachCallerNeedsTheRightOne() throws Exception {
         assertThat(table(file(ADMIN), file(CLIENT))).isEqualTo("""
-            administrator: 200 200 204 200 204 200 200 200 200 200 200 204
-            anonymous: 401 401 401 401 401 401 401 401 401 401 401 401
-            client: 200 200 204 200 204 200 200 403 403 403 403 403
-            web page: 401 401 401 401 401 401 401 401 401 401 401 401
-            wrong token: 401 401 401 401 401 401 401 401 401 401 401 401
+            administrator: 200 200 204 200 204 200 200 200 200 200 200 200 204
+            anonymous: 401 401 401 401 401 401 401 401 401 401 401 401 401
+            client: 200 200 204 200 204 200 200 403 403 403 403 403 403
+            web page: 401 401 401 401 401 401 401 401 401 401 401 401 401
+            wrong token: 401 401 401 401 401 401 401 401 401 401 401 401 401
             """);
     }
 
     @Test
     void withTheClientsTokenAloneNobodyAdministers() throws Exception {
         assertThat(table(null, file(CLIENT))).isEqualTo("""
-            administrator: 401 401 401 401 401 401 401 403 403 403 403 403
-            anonymous: 401 401 401 401 401 401 401 403 403 403 403 403
-            client: 200 200 204 200 204 200 200 403 403 403 403 403
-            web page: 401 401 401 401 401 401 401 403 403 403 403 403
-            wrong token: 401 401 401 401 401 401 401 403 403 403 403 403
+            administrator: 401 401 401 401 401 401 401 403 403 403 403 403 403
+            anonymous: 401 401 401 401 401 401 401 403 403 403 403 403 403
+            client: 200 200 204 200 204 200 200 403 403 403 403 403 403
+            web page: 401 401 401 401 401 401 401 403 403 403 403 403 403
+            wrong token: 401 401 401 401 401 401 401 403 403 403 403 403 403
             """);
     }
 
     @Test
     void withTheAdministratorsTokenAloneOnlyAdministrationNeedsIt() throws Exception {
         assertThat(table(file(ADMIN), null)).isEqualTo("""
-            administrator: 200 200 204 200 204 200 200 200 200 200 200 204
-            anonymous: 200 200 204 200 204 200 200 401 401 401 401 401
-            client: 200 200 204 200 204 200 200 401 401 401 401 401
-            web page: 403 403 403 403 403 403 403 401 401 401 401 401
-            wrong token: 200 200 204 200 204 200 200 401 401 401 401 401
+            administrator: 200 200 204 200 204 200 200 200 200 200 200 200 204
+            anonymous: 200 200 204 200 204 200 200 401 401 401 401 401 401
+            client: 200 200 204 200 204 200 200 401 401 401 401 401 401
+            web page: 403 403 403 403 403 403 403 401 401 401 401 401 401
+            wrong token: 200 200 204 200 204 200 200 401 401 401 401 401 401
             """);
     }
 
     @Test
     void withoutTokensOnlyWebPagesAreRefused() throws Exception {
         assertThat(table(null, null)).isEqualTo("""
-            administrator: 200 200 204 200 204 200 200 200 200 200 200 204
-            anonymous: 200 200 204 200 204 200 200 200 200 200 200 204
-            client: 200 200 204 200 204 200 200 200 200 200 200 204
-            web page: 403 403 403 403 403 403 403 403 403 403 403 403
-            wrong token: 200 200 204 200 204 200 200 200 200 200 200 204
+            administrator: 200 200 204 200 204 200 200 200 200 200 200 200 204
+            anonymous: 200 200 204 200 204 200 200 200 200 200 200 200 204
+            client: 200 200 204 200 204 200 200 200 200 200 200 200 204
+            web page: 403 403 403 403 403 403 403 403 403 403 403 403 403
+            wrong token: 200 200 204 200 204 200 200 200 200 200 200 200 204
             """);
     }
 }
