@@ -28,7 +28,7 @@ public record NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader
         REMOVED,
         /** The node has lost its data, and is not re-added yet. */
         LOST_DATA,
-        /** The node is new: its cluster has not begun, or has not added it. */
+        /** The node is new: its cluster has not begun, or has not added it. On a host also: its cluster is superseded. */
         NOT_A_MEMBER,
         /** The disk of the log is full. */
         LOG_DISK_FULL,

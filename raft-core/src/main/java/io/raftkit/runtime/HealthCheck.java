@@ -116,6 +116,10 @@ final class HealthCheck {
                 problems.isEmpty() ? Cause.NONE : problems.get(0).cause());
     }
 
+    boolean isSuperseded() {
+        return availability.isSuperseded();
+    }
+
     /** Causes come before their effects: a hung disk before the leader that is missing because of it. */
     private List<Problem> problems(NodeStatus status, Stalls stalls, Duration withoutLeader) {
         List<Problem> problems = new ArrayList<>();

@@ -145,7 +145,9 @@ final class HealthWatch {
             reporter.warn(LOG, "{} cannot serve requests ({}): {}", settings, health.cause(), health.reason());
         }
         // A node that is behind but catches up still has events for its clients.
-        if (health.cause() == Cause.REMOVED || (!stalls.reads().isZero() && !stalls.isApplying())) {
+        if (health.cause() == Cause.REMOVED
+                || check.isSuperseded()
+                || (!stalls.reads().isZero() && !stalls.isApplying())) {
             failEvents(health);
         }
     }

@@ -86,7 +86,8 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             return;
         }
         Message message = envelope.message();
-        if (isForMembersOnly(message) && !peers.isMember(from)) {
+        if ((isForMembersOnly(message) && !peers.isMember(from))
+                || (isOfClients(message) && otherClusters.isSuperseded())) {
             refuse(from, message);
         } else if (message instanceof Message.Join join) {
             if (joins.mayPass(from, join)) {
@@ -100,6 +101,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
                 proposals.onResponse(response);
             }
         } else if (message instanceof Message.ReadIndex forwarded) {
+            otherClusters.onReadIndex(forwarded);
             reads.onForwarded(from, forwarded);
         } else if (message instanceof Message.ReadIndexResponse response) {
             reads.onResponse(response);
@@ -130,14 +132,17 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
      * know as members yet: a new leader, or a server that asks to join.
      */
     private static boolean isForMembersOnly(Message message) {
-        return message instanceof Message.ForwardProposals
-                || message instanceof Message.ReadIndex
+        return isOfClients(message)
                 || message instanceof Message.FetchSnapshot
                 || message instanceof Message.RequestChecksums
                 || message instanceof Message.ChecksumsResponse
                 || message instanceof Message.RequestState
                 || message instanceof Message.StateOffer
                 || message instanceof Message.ClientAddress;
+    }
+
+    private static boolean isOfClients(Message message) {
+        return message instanceof Message.ForwardProposals || message instanceof Message.ReadIndex;
     }
 
     /** Answers as if this node were not the leader, so that the clients of a removed member need not wait. */

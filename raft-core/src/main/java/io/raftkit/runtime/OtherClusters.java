@@ -1,10 +1,12 @@
 package io.raftkit.runtime;
 
 import io.raftkit.consensus.Message;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -24,6 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Notices servers of other clusters: those that take this node for their member, and those that its user has listed. It
  * only reports them, because a stranger must not be able to stop a cluster that has data. From any thread.
+ *
+ * <p>The exception is a replica on a host, if one of its own members names a cluster that supersedes its own. It then
+ * refuses clients, but stays in its cluster, so that it can be surveyed, backed up and set aside.
  */
 @NodeScope
 final class OtherClusters {
@@ -37,17 +42,28 @@ final class OtherClusters {
     /** Has no effect in any release, but makes both transports compare their clusters. */
     private static final Message GREETING = new Message.ReadIndexResponse(List.of(), Message.ReadIndexResponse.REFUSED);
 
+    /** Asks a member to greet the others, since a follower talks only to its leader. Has no effect before 0.4.0. */
+    private static final Message CALL_TO_GREET = new Message.ReadIndex(List.of(), false);
+
     private record Stranger(ClusterId cluster, long seenAt, long greetedAt) {}
 
     private final NodeSettings settings;
     private final Peers peers;
     private final Lifecycle lifecycle;
+    private final Availability availability;
     private final EventLoop raft;
     private final boolean hasConnections;
     private final Map<NodeId, Stranger> strangers = new ConcurrentHashMap<>();
 
     @Inject
-    OtherClusters(NodeSettings settings, Peers peers, Lifecycle lifecycle, NodeLoops loops, Transport transport) {
+    OtherClusters(
+            NodeSettings settings,
+            Peers peers,
+            Lifecycle lifecycle,
+            NodeLoops loops,
+            Transport transport,
+            Availability availability) {
+        this.availability = availability;
         this.settings = settings;
         this.peers = peers;
         this.lifecycle = lifecycle;
@@ -81,8 +97,32 @@ final class OtherClusters {
         ClusterId own = peers.cluster();
         if (own.equals(ClusterId.NONE) || theirs.equals(ClusterId.NONE) || theirs.equals(own)) {
             strangers.remove(peer);
-        } else if (note(peer, theirs) && hasConnections && settings.limits().isShared()) {
+            return;
+        }
+        boolean isDue = note(peer, theirs);
+        if (!settings.limits().isShared()) {
+            return;
+        }
+        if (!isSuperseded() && peers.isMember(peer) && Lineage.supersedes(theirs, own)) {
+            availability.superseded(theirs, peer);
+            LOG.warn("{}", availability.exclusion());
+        }
+        if (isDue && isSuperseded()) {
+            peers.members().forEach(member -> peers.send(member, CALL_TO_GREET));
+        }
+        if (isDue && (hasConnections || Lineage.supersedes(own, theirs))) {
             peers.send(peer, GREETING); // hosts refuse no connection, so the sender would not notice
+        }
+    }
+
+    boolean isSuperseded() {
+        return availability.isSuperseded();
+    }
+
+    /** Seeks its own proof if a member of this cluster has found it superseded. */
+    void onReadIndex(Message.ReadIndex message) {
+        if (message.equals(CALL_TO_GREET) && settings.limits().isShared()) {
+            peers.members().forEach(member -> peers.send(member, GREETING));
         }
     }
 
@@ -123,8 +163,16 @@ final class OtherClusters {
     }
 
     private String describe(String servers) {
-        return settings + " belongs to cluster " + peers.cluster() + ", but has met another cluster: " + servers
-                + ". Clients may write to both. Keep one, and let the servers of the other join it without data"
-                + " (docs/MEMBERS.md)";
+        return settings + " belongs to cluster " + peers.cluster() + ", but has met another cluster: " + servers + ". "
+                + advice();
+    }
+
+    private String advice() {
+        if (!settings.limits().isShared()) {
+            return "Clients may write to both. Keep one, and let the servers of the other join it without data"
+                    + " (docs/MEMBERS.md)";
+        }
+        return (isSuperseded() ? "" : "Clients may write to both. ")
+                + "Run 'raftkit host clean HOST' for each host that has returned (docs/RECOVERY.md)";
     }
 }

@@ -147,7 +147,8 @@ class RecoverGroupsTest {
         assertThatThrownBy(() -> recover("n4", "n5")).hasMessageContaining("only 1 of 3 voters have a host");
         hosts.write("a", "y");
         start("n1", "n2");
-        assertThat(hosts.read("n1", "a")).isEqualTo("x");
+        awaitRefusal("n1");
+        awaitRefusal("n2");
 
         runOnN3(new Step.SetAside(A, first)); // a late step spares the successor
         for (NodeId host : ids("n3", "n1", "n2")) {
@@ -174,6 +175,35 @@ class RecoverGroupsTest {
 
         assertThatThrownBy(() -> recover("n1")).hasMessageContaining("groups(..) sets up no state machine");
         assertThat(node.health().isLive()).isTrue();
+    }
+
+    @Test
+    void supersededReplicasStayOutOfServiceWhileTheSuccessorIsDown() {
+        start("n1", "n2", "n3", "n4", "n5");
+        create("a", "n1", "n2", "n3");
+        stop("n1", "n2");
+        recover("n1", "n2");
+        stop("n3");
+        start("n1", "n2");
+        assertThat(hosts.read("n1", "a")).as("there is no proof yet").isEqualTo("x");
+
+        start("n3");
+        awaitRefusal("n1");
+        awaitRefusal("n2");
+        stop("n3");
+        hosts.result(reached.after(Duration.ofSeconds(40)));
+
+        awaitRefusal("n1");
+        assertThat(hosts.read("n4", "a")).isEqualTo("x");
+    }
+
+    private void awaitRefusal(String id) {
+        RaftNode old = hosts.node(id, "a");
+        hosts.await("the proof at " + id, () -> old.health().reason().contains("superseded"));
+        assertThat(old.health().isReady()).isFalse();
+        assertThat(List.of(old.propose(Bytes.utf8("?")), old.query(Bytes.EMPTY), old.readIndex(), old.events(0)))
+                .allSatisfy(request -> assertThatThrownBy(() -> hosts.result(request))
+                        .hasMessageContainingAll("superseded", "on n3", "host clean " + id));
     }
 
     private void start(String... ids) {

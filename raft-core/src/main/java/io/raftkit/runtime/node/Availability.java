@@ -2,6 +2,7 @@ package io.raftkit.runtime.node;
 
 import io.raftkit.error.DiskFullException;
 import io.raftkit.error.NotLeaderException;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -35,6 +36,9 @@ public final class Availability {
 
     /** The last refusal of this node's request to join; null if there was none. Counts only for a newcomer. */
     private volatile @Nullable String refusal;
+
+    /** Why this replica serves no more; null unless its cluster is superseded. */
+    private volatile @Nullable String supersession;
 
     private volatile boolean isDiskFull;
 
@@ -82,6 +86,17 @@ public final class Availability {
 
     void removed() {
         isRemoved = true;
+    }
+
+    /** Lasts until the node stops: the silence of the successor must not revive the old cluster. */
+    public void superseded(ClusterId successor, NodeId member) {
+        supersession = settings + " does not serve: its cluster is superseded by the recovered or restored cluster "
+                + successor + " on " + member + ". Ask that host" + afterRemoval();
+    }
+
+    /** Whether a member has shown that another cluster has taken the place of this one. */
+    public boolean isSuperseded() {
+        return supersession != null;
     }
 
     void obstacleFound(String reason) {
@@ -176,6 +191,9 @@ public final class Availability {
 
     /** Why this node takes no part in its cluster; null if it does. */
     public @Nullable String exclusion() {
+        if (supersession != null) {
+            return supersession;
+        }
         if (hasLostData) {
             return settings + " has lost its data and takes no part in its cluster: ask another node. Its directory"
                     + " must outlive the process. A leader re-adds it after a minute; stop no other member until then."
@@ -205,9 +223,7 @@ public final class Availability {
     }
 
     private String afterRemoval() {
-        return settings.limits().isShared()
-                ? ", and run 'raftkit group remove " + settings.group() + " --host " + settings.self() + "'"
-                : "";
+        return settings.limits().isShared() ? ", and run 'raftkit host clean " + settings.self() + "'" : "";
     }
 
     /** The directory of a host has other groups, so it must not be emptied. */

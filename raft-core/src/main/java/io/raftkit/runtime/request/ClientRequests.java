@@ -9,6 +9,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
 import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
@@ -36,6 +37,7 @@ public final class ClientRequests {
     private final NodeSettings settings;
     private final CommandCheck check;
     private final Lifecycle lifecycle;
+    private final Availability availability;
     private final Measurements measurements;
     private final EventLoop clock;
     private final Supplier<@Nullable StartedNode> node;
@@ -49,6 +51,7 @@ public final class ClientRequests {
         this.settings = settings;
         this.check = check;
         this.lifecycle = parts.lifecycle();
+        this.availability = parts.availability();
         this.measurements = parts.measurements();
         this.clock = parts.reporter().loop();
         this.node = node;
@@ -87,27 +90,27 @@ public final class ClientRequests {
      * @param mayUseLease whether the leader may rely on its lease, if the configuration has one
      */
     public CompletableFuture<Bytes> read(Bytes query, boolean mayUseLease) {
-        return submit(Request.QUERY, started -> started.reads().read(query, mayUseLease));
+        return submit(Request.QUERY, started -> serving(started).reads().read(query, mayUseLease));
     }
 
     /** Queries a state that has applied {@code index}; the present state if that is 0. */
     public CompletableFuture<Bytes> readAt(long index, Bytes query) {
-        return submit(Request.QUERY, started -> started.reads().readAt(index, query));
+        return submit(Request.QUERY, started -> serving(started).reads().readAt(index, query));
     }
 
     /** Queries a state that contains every write acknowledged more than {@code stalenessNanos} ago. */
     public CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query) {
-        return submit(Request.QUERY, started -> started.reads().readWithin(stalenessNanos, query));
+        return submit(Request.QUERY, started -> serving(started).reads().readWithin(stalenessNanos, query));
     }
 
     /** See {@code RaftNode.readIndex}. */
     public CompletableFuture<Bytes> readIndex() {
-        return submit(started -> started.reads().read(null, false));
+        return submit(started -> serving(started).reads().read(null, false));
     }
 
     /** See {@code SessionLink.eventsOfAll}. */
     public CompletableFuture<List<Published>> events(long index) {
-        return submit(started -> started.events().after(index));
+        return submit(started -> serving(started).events().after(index));
     }
 
     /** See {@code Administration.changeMembership}; without {@code mayForward}, only at the leader. */
@@ -192,7 +195,16 @@ public final class ClientRequests {
 
     private <T> CompletableFuture<T> submitCommand(Bytes command, Function<StartedNode, CompletableFuture<T>> request) {
         return submit(
-                Request.COMMAND, started -> started.earlyCommands().submit(command, () -> request.apply(started)));
+                Request.COMMAND,
+                started -> serving(started).earlyCommands().submit(command, () -> request.apply(started)));
+    }
+
+    /** Guards commands, queries and events. A superseded replica still makes snapshots and backups. */
+    private StartedNode serving(StartedNode started) {
+        if (availability.isSuperseded()) {
+            throw availability.notLeader(null);
+        }
+        return started;
     }
 
     private static void discard(SnapshotStream cancelled) {
