@@ -59,7 +59,8 @@ class BalancedClientIT {
             assertThat(text(client)).isEqualTo("ab");
             assertThat(client.servers()).map(each -> each.id().value()).containsExactlyInAnyOrder("n1", "n2", "n3");
             assertThatThrownBy(() -> get(client.administration().report(NodeId.of(leader))))
-                    .isInstanceOf(UnreachableException.class);
+                    .isInstanceOf(UnreachableException.class)
+                    .hasMessageContaining(leader + " via " + balancer.address());
             try (RaftClient late = RaftClient.connect(OPTIONS, balancer.address());
                     SnapshotStream backup = get(late.administration().backup())) {
                 assertThat(backup.snapshot().index()).isPositive();

@@ -216,6 +216,25 @@ class GroupClientIT {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aSessionAtSupersededReplicasFailsWithTheCause() throws IOException {
+        try (ServedHosts hosts = new ServedHosts(3, ClientPortOptions.DEFAULTS);
+                RaftClient client = hosts.connect(OPTIONS, "n1", "n2")) {
+            hosts.create("orders", "n1", "n2", "n3");
+            GroupClient old = client.group("orders");
+            Session session = get(Session.open(old));
+            hosts.remove("orders", "n3");
+            add(session);
+            try (SnapshotStream backup = get(old.administration().backup())) {
+                hosts.host("n3").group("orders").restore(backup, bytes -> {});
+            }
+            await("the end of the old cluster", () -> failureOf(old) instanceof NodeStoppedException);
+
+            assertThatThrownBy(() -> add(session)).hasMessageContaining("the group was recovered, restored");
+        }
+    }
+
     private static @Nullable Throwable failureOf(GroupClient group) {
         return catchThrowable(() -> count(group));
     }

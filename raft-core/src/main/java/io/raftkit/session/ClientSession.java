@@ -118,11 +118,16 @@ public final class ClientSession {
         this.keeping = new Keeping(this, window, link);
         this.deadlines = new Deadlines(link);
         this.retransmission = new RetransmissionTimer(link::schedule, this::oldest, renewal::renewNow);
-        this.stop = () -> end(() -> unknown("the node or client of this session has stopped"), ClientSession::stopped);
+        this.stop = () -> end(() -> unknown(whyStopped(link)), () -> stopped(link));
     }
 
-    static RaftException stopped() {
-        return new NodeStoppedException("the node or client of this session has stopped");
+    static RaftException stopped(SessionLink link) {
+        return new NodeStoppedException(whyStopped(link));
+    }
+
+    private static String whyStopped(SessionLink link) {
+        return "the node or client of this session has stopped"
+                + (link instanceof ExplainedLink explained ? " (" + explained.stopReason() + ")" : "");
     }
 
     private static RaftException unknown(String what) {

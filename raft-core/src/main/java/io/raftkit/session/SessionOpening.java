@@ -58,7 +58,7 @@ public final class SessionOpening<S> {
 
     /** Sends the first request. */
     public CompletableFuture<S> begin() {
-        Runnable stop = () -> opened.completeExceptionally(ClientSession.stopped());
+        Runnable stop = () -> opened.completeExceptionally(ClientSession.stopped(link));
         link.onClose(stop);
         var unused = opened.whenComplete((session, failure) -> link.forget(stop));
         if (link instanceof Openings.Owner limited) {

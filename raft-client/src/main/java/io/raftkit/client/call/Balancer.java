@@ -100,6 +100,11 @@ public final class Balancer {
         return isAny(server) || server.equals(endpoints.get(server.id()));
     }
 
+    /** A server in a message. The balancer's address must not pass for its own. From any thread. */
+    String describe(Endpoint server) {
+        return serves(server) && !isAny(server) ? server.id() + " via " + server.address() : server.toString();
+    }
+
     /** The name of a server behind the balancer. From any thread. */
     Endpoint endpoint(NodeId id) {
         return endpoint(id, addresses.get(0));

@@ -10,6 +10,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Published;
+import io.raftkit.session.ExplainedLink;
 import io.raftkit.session.Openings;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.SessionLink;
@@ -19,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** How a session reaches the cluster through a client. Each request is sent once: the session sends it again. */
-final class ClientLink implements SessionLink, Openings.Owner {
+final class ClientLink implements SessionLink, Openings.Owner, ExplainedLink {
 
     private final Openings openings = new Openings(this);
     private final Calls calls;
@@ -171,6 +172,11 @@ final class ClientLink implements SessionLink, Openings.Owner {
     @Override
     public void forget(Runnable action) {
         servers.forget(action);
+    }
+
+    @Override
+    public String stopReason() {
+        return String.valueOf(servers.stopped().getMessage());
     }
 
     @Override

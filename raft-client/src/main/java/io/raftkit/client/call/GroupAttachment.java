@@ -149,13 +149,13 @@ public final class GroupAttachment {
     /** Why it is not usable, unless that was long ago. */
     Optional<String> problem() {
         if (isOpen() && servers.choice().isOpen() && !cluster.equals(ClusterId.NONE)) {
-            return Optional.of(server + ": it belongs to the cluster " + cluster + ", and too few others do");
+            return Optional.of(name() + ": it belongs to the cluster " + cluster + ", and too few others do");
         } else if (isOpen()) {
-            return isUsable() ? Optional.empty() : Optional.of(server + ": it has not joined the cluster yet");
+            return isUsable() ? Optional.empty() : Optional.of(name() + ": it has not joined the cluster yet");
         } else if (hasFailedWithin(servers.options().requestTimeout())) {
-            return Optional.of(server + ": " + lastFailure);
+            return Optional.of(name() + ": " + lastFailure);
         }
-        return isConnecting() ? Optional.of(server + ": no connection yet") : Optional.empty();
+        return isConnecting() ? Optional.of(name() + ": no connection yet") : Optional.empty();
     }
 
     /** Begins to attach, unless it is attached or has just failed. A host may have got the group since it was asked. */
@@ -209,11 +209,11 @@ public final class GroupAttachment {
         int length = call.request.length();
         if (length > maxFrameBytes) {
             return new InvalidRequestException(
-                    "a request has " + length + " bytes, but " + server + " accepts at most " + maxFrameBytes);
+                    "a request has " + length + " bytes, but " + name() + " accepts at most " + maxFrameBytes);
         } else if (!isUsable() && call.request.kind() != Kind.STATUS) {
             return unreachable();
         } else if (call.answer().isDone() || !call.isForThisCluster()) {
-            return new UnreachableException("the request was not sent to " + server);
+            return new UnreachableException("the request was not sent to " + name());
         }
         return null;
     }
@@ -241,7 +241,7 @@ public final class GroupAttachment {
         if (servers.isClosed()) {
             return servers.stopped();
         }
-        String reason = problem().orElse(server + ": " + lastFailure);
+        String reason = problem().orElse(name() + ": " + lastFailure);
         return needs(Remedy.RIGHT_TOKEN) ? FailureCode.NOT_ALLOWED.failure(reason) : new UnreachableException(reason);
     }
 
@@ -263,7 +263,7 @@ public final class GroupAttachment {
         hasGivenUp |= end(call -> call.answer().isDone(), call -> lost(call, "the request was given up"));
         return end(
                 call -> call.session() == Call.NO_SESSION && now - call.deadline >= 0,
-                call -> call.late(server + " has not answered within " + time));
+                call -> call.late(name() + " has not answered within " + time));
     }
 
     /** Whether a call that another server could take has waited for this many checks. */
@@ -334,9 +334,9 @@ public final class GroupAttachment {
 
     private RaftException lost(Call call, String reason) {
         if (call.request.kind().hasEffect()) {
-            return new OutcomeUnknownException(server + ": " + reason);
+            return new OutcomeUnknownException(name() + ": " + reason);
         }
-        return servers.isClosed() ? servers.stopped() : new UnreachableException(server + ": " + reason);
+        return servers.isClosed() ? servers.stopped() : new UnreachableException(name() + ": " + reason);
     }
 
     /** Ends the attachment, and fails its calls. */
@@ -360,7 +360,7 @@ public final class GroupAttachment {
         boolean isAccepted = servers.choice().accepts(server.id(), named);
         if (!isAccepted && host != null) {
             String reason = "it belongs to the cluster " + named + ", not to " + servers.cluster();
-            servers.log().warnOnce("group " + group() + " does not use " + server, reason);
+            servers.log().warnOnce("group " + group() + " does not use " + name(), reason);
             host.detach(this, Remedy.NEW_CLIENT, reason);
         }
         return isAccepted;
@@ -487,8 +487,12 @@ public final class GroupAttachment {
         silentChecks = -1;
     }
 
+    String name() {
+        return servers.client().balancer().describe(server);
+    }
+
     @Override
     public String toString() {
-        return server + (isListed ? "" : " (learned from the cluster)");
+        return name() + (isListed ? "" : " (learned from the cluster)");
     }
 }

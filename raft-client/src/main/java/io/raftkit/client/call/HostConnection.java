@@ -273,7 +273,7 @@ final class HostConnection {
         mayDialAt = System.nanoTime() + PAUSE.toNanos();
         client.addresses().lost(server);
         if (!client.isClosed() && wasServing) {
-            client.log().info(server + ": " + reason);
+            client.log().info(client.balancer().describe(server) + ": " + reason);
         } else if (!client.isClosed()) {
             client.log().warnOnce(toString(), reason);
         }
@@ -296,6 +296,7 @@ final class HostConnection {
 
     @Override
     public String toString() {
-        return server + (client.addresses().listed().contains(server) ? "" : " (learned from the cluster)");
+        return client.balancer().describe(server)
+                + (client.addresses().listed().contains(server) ? "" : " (learned from the cluster)");
     }
 }

@@ -331,7 +331,7 @@ public final class Router {
         if (!ended.isEmpty()) {
             Duration time = servers.options().requestTimeout();
             String reason = isUsable
-                    ? "the request was not sent within " + time + ": the link to " + present.server() + " is too slow"
+                    ? "the request was not sent within " + time + ": the link to " + present.name() + " is too slow"
                     : "no connection within " + time + ": " + list.problems();
             ended.forEach(call -> call.failed(new UnreachableException(reason)));
         }

@@ -72,6 +72,7 @@ public final class Boundaries {
                             "deployment.*",
                             "machines.Events",
                             "runtime.request.IndexedAnswer",
+                            "session.ExplainedLink",
                             "session.Openings",
                             "session.SessionRequest",
                             "transport.netty.wire.*",
