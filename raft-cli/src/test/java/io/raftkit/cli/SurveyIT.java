@@ -9,6 +9,7 @@ import io.raftkit.cli.cluster.ServerOptions;
 import io.raftkit.client.RaftClient;
 import io.raftkit.deployment.Step;
 import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.Eventually;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.server.Backups;
@@ -80,6 +81,8 @@ class SurveyIT extends ThreeHosts {
         add(3, "a");
         assertThat(fails(run("backup", directory.resolve("both"), "--all-groups")))
                 .contains("0 of 1", "a trial");
+        assertThat(succeeds(run("backup", directory.resolve("old"), "--group", "a", "--host", "n2")))
+                .doesNotContain(successor.toString());
 
         server(2).host().remove(name);
         server(1).close();
@@ -138,6 +141,51 @@ class SurveyIT extends ThreeHosts {
         assertThat(fails(run("status"))).contains(other);
         succeeds(run("group", "remove", "a", "--host", "n2", "--yes"));
         succeeds(run("status", "--ignore-risks"));
+    }
+
+    @Test
+    void eachOfTwoClustersOfOneNameCanBeSaved() throws IOException {
+        startWithHttpOnlyAtN1();
+        create("a", 1);
+        create("a", 2, 3);
+        assertThat(add(1, "a") + add(2, "a")).isEqualTo(2);
+        succeeds(run("backup", directory.resolve("http"), "--group", "a", "--host", "n1"));
+
+        way = "--client";
+        assertThat(fails(run("status"))).contains("1 group, 1 with trouble", "backup FILE --group a --host HOST");
+        assertThat(fails(run("host", "clean", "n1,n2"))).contains("group a: several clusters");
+        for (int host : List.of(1, 3)) {
+            RaftNode node = server(host).host().node(GroupId.of("a")).orElseThrow();
+            assertThat(succeeds(run("backup", directory.resolve("of" + host), "--group", "a", "--host", "n" + host)))
+                    .contains(node.status().configuration().clusterId().toString());
+        }
+        assertThat(fails(run("backup", directory.resolve("none"), "--group", "a", "--host", "n9")))
+                .contains("n9 has not reported a replica");
+    }
+
+    @Test
+    void returnedMajorityStopsServingAndCanBeSavedAndCleaned() throws IOException {
+        start(1, 2, 3);
+        way = "--client";
+        create("a", 1, 2, 3);
+        add(1, "a");
+        server(2).close();
+        server(3).close();
+        assertThat(fails(run("group", "recover", "--lost", "n2,n3", "--yes"))).contains("only 1 of 3 voters");
+        start(2, 3);
+        for (int host : List.of(2, 3)) {
+            RaftNode old = server(host).host().node(GroupId.of("a")).orElseThrow();
+            Eventually.holds(
+                    "the proof",
+                    () -> old.status().leader() != null && old.health().reason().contains("superseded"));
+        }
+
+        assertThat(fails(run("status"))).contains("1 group, 1 with trouble").doesNotContain("without data");
+        succeeds(run("backup", directory.resolve("old"), "--group", "a", "--host", "n2"));
+        assertThat(succeeds(run("host", "clean", "n2,n3")))
+                .contains("set-aside/"
+                        + Objects.requireNonNull(
+                                data(3).resolve("set-aside").toFile().list())[0]);
     }
 
     @Test

@@ -3,18 +3,31 @@ package io.raftkit.deployment;
 import io.raftkit.model.NodeId;
 import java.util.List;
 
-/** The host has only replicas that the leaders of their groups count as members. */
-public record CleanHost(NodeId host) implements Goal {
+/** The hosts have only replicas that the leaders of their groups count as members. */
+public record CleanHost(List<NodeId> hosts) implements Goal {
+    public CleanHost {
+        hosts = hosts.stream().distinct().toList();
+    }
+
+    public CleanHost(NodeId host) {
+        this(List.of(host));
+    }
+
     @Override
     public void check(Survey survey) {
-        Slips.answering(survey, host);
+        hosts.forEach(host -> Slips.answering(survey, host));
     }
 
     @Override
     public Plan plan(Survey survey, List<Task> failed) {
         check(survey);
         Plan plan = new Plan();
-        Relocation.all(survey, plan).forEach(group -> clean(group, host));
+        for (Relocation group : Relocation.all(survey, plan)) {
+            if (hosts.stream().anyMatch(group::isOn)
+                    && (group.isSuperseded() || (group.requireNoRival() && group.requireReady()))) {
+                hosts.forEach(host -> clean(group, host));
+            }
+        }
         return plan;
     }
 

@@ -53,7 +53,10 @@ record Namesakes(GroupId name, List<SurveyedGroup> all) {
     }
 
     void blockAsAmbiguous(Plan plan) {
-        plan.block(name, "several clusters have this name, and none supersedes the others: remove all but one");
+        plan.block(
+                name,
+                "several clusters have this name, and none supersedes the others. "
+                        + SurveyedGroup.adviceForRivals("NAME"));
     }
 
     /** Sets the replicas aside that the group supersedes, and adds voters. */

@@ -4,15 +4,17 @@ import io.raftkit.model.GroupId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** What a {@link Goal} finds missing in one survey. The goal is reached if there are only warnings. */
 public final class Plan {
     private final Map<String, Task> tasks = new LinkedHashMap<>();
     private final List<String> waits = new ArrayList<>();
-    private final Map<String, List<GroupId>> obstacles = new LinkedHashMap<>();
+    private final Map<String, Set<GroupId>> obstacles = new LinkedHashMap<>();
     private final Map<String, List<GroupId>> warnings = new LinkedHashMap<>();
 
     /** Tasks of the same subject become one, and run in this order. Others run side by side. */
@@ -27,7 +29,7 @@ public final class Plan {
 
     /** A condition that the operator must mend. The job does all other work, and then fails. */
     public void block(GroupId group, String reason) {
-        obstacles.computeIfAbsent(reason, key -> new ArrayList<>()).add(group);
+        obstacles.computeIfAbsent(reason, key -> new LinkedHashSet<>()).add(group);
     }
 
     /** A flaw of the result that does not fail the job. */
@@ -58,7 +60,7 @@ public final class Plan {
         return lines(warnings);
     }
 
-    private static List<String> lines(Map<String, List<GroupId>> groupsByText) {
+    private static List<String> lines(Map<String, ? extends Collection<GroupId>> groupsByText) {
         List<String> lines = new ArrayList<>();
         groupsByText.forEach((text, groups) -> lines.add(
                 groups.isEmpty() ? text : (groups.size() == 1 ? "group " : "groups ") + names(groups) + ": " + text));

@@ -50,6 +50,16 @@ final class Relocation {
         return group.isSupersededAmong(ofSameName);
     }
 
+    /** Whether at most one cluster of this name is not superseded. If not, the plan says so. */
+    boolean requireNoRival() {
+        Namesakes named = new Namesakes(name(), ofSameName);
+        if (named.current().size() > 1) {
+            named.blockAsAmbiguous(plan);
+            return false;
+        }
+        return true;
+    }
+
     /** Whether the host has a replica of another cluster with this name. */
     boolean hasNamesake(NodeId host) {
         return ofSameName.stream()
@@ -217,7 +227,9 @@ final class Relocation {
 
     void setAside(NodeId host) {
         Step step = new Step.SetAside(name(), group.cluster());
-        plan.add(Task.of(name(), "set aside the replica of a superseded cluster on " + host, host, step));
+        String place = " (in its directory, as set-aside/" + name() + "-"
+                + replica(host).incarnation() + ")";
+        plan.add(Task.of(name(), "set aside the replica of a superseded cluster on " + host + place, host, step));
     }
 
     private ReplicaFacts replica(NodeId host) {

@@ -67,6 +67,13 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
         return groups.stream().anyMatch(other -> other.supersedes(this));
     }
 
+    /** The remedy for clusters of one name, of which none supersedes the others. */
+    public static String adviceForRivals(String name) {
+        return "Each may have writes that the others lack: first save each with 'raftkit backup FILE --group " + name
+                + " --host HOST'. Keep one, and delete each other replica with 'raftkit group remove " + name
+                + " --host HOST --yes'";
+    }
+
     /** The sorted members of the {@link #configuration}. */
     public List<NodeId> members() {
         return configuration().endpoints().stream().map(Endpoint::id).sorted().toList();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.error.UnreachableException;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
@@ -245,6 +246,20 @@ class JobTest {
         hosts.reach(new CleanHost(N1));
 
         assertThat(hosts.steps).containsExactly(new Step.SetAside(FIRST, old.clusterId()));
+    }
+
+    @Test
+    void cleaningSetsAsideOnSeveralHostsAndFailsForClustersOfWhichNoneSupersedesTheOther() {
+        Configuration old = hosts.configuration(FIRST);
+        for (NodeId host : List.of(N4, N5)) {
+            ClusterId cluster = Lineage.recovered(old, host.equals(N4) ? 0 : -1);
+            hosts.commit(FIRST, new Configuration(cluster, List.of(hosts.arrive(FIRST, host))));
+        }
+
+        fails(new CleanHost(List.of(N1, N2, N4, N5)), "group g-0: several clusters", "backup FILE --group NAME --host");
+
+        assertThat(hosts.steps).hasSize(2).containsOnly(new Step.SetAside(FIRST, old.clusterId()));
+        assertThat(hosts.lines).anyMatch(line -> line.contains("set-aside/g-0-"));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.raftkit.cli.cluster.LostHosts;
 import io.raftkit.client.BackupSource;
 import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStream;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,8 +53,17 @@ public final class BackupCommand implements Callable<Integer> {
             description = "Save each group of the hosts as NAME.raft. Each is of its own moment, not all of the same.")
     private boolean isOfAllGroups;
 
+    @Option(
+            names = "--host",
+            paramLabel = "HOST",
+            description = "With --group, if several clusters have that name: save the one with a replica on this host.")
+    private @Nullable NodeId host;
+
     @Override
     public Integer call() throws IOException {
+        if (host != null && !cluster.hasGroup()) {
+            throw cluster.wrongUsage("--host needs --group");
+        }
         if (isOfAllGroups) {
             return GroupBackups.save(cluster, lost, file);
         }
@@ -60,6 +71,10 @@ public final class BackupCommand implements Callable<Integer> {
         GroupId group = cluster.group().orElse(null);
         if (group != null) {
             try (HostsAccess hosts = cluster.hosts()) {
+                if (host != null) {
+                    SurveyedGroup chosen = new Deployment(hosts.survey()).on(host, group);
+                    return save(() -> GroupBackups.requireOf(chosen, hosts.backupOnlyOf(chosen)));
+                }
                 if (hosts.loneNodes().isEmpty()) {
                     SurveyedGroup current = new Deployment(hosts.survey()).current(group);
                     return save(() -> GroupBackups.open(hosts, current));

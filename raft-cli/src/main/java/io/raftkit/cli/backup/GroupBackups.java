@@ -69,9 +69,12 @@ final class GroupBackups {
         return 0;
     }
 
-    /** A request has only the name of the group, so the backup must show that it is of the right cluster. */
     static SnapshotStream open(HostsAccess hosts, SurveyedGroup group) throws IOException {
-        SnapshotStream backup = hosts.backup(group.name(), group.hosts());
+        return requireOf(group, hosts.backup(group.name(), group.hosts()));
+    }
+
+    /** A request has only the name of the group, so the backup must show that it is of the right cluster. */
+    static SnapshotStream requireOf(SurveyedGroup group, SnapshotStream backup) throws IOException {
         ClusterId sender = backup.snapshot().metadata().configuration().clusterId();
         if (!group.cluster().equals(ClusterId.NONE) && !sender.equals(group.cluster())) {
             backup.close();

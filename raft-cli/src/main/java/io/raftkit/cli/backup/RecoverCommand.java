@@ -212,7 +212,7 @@ public final class RecoverCommand implements Callable<Integer> {
         }
         if (isOfHosts) {
             print("Start the hosts as usual, and add members with 'raftkit group join " + group + " HOST'. If a host"
-                    + " with an old replica returns, remove that with 'raftkit group remove --host'. " + record
+                    + " with an old replica returns, run 'raftkit host clean HOST'. " + record
                     + " says what was done.");
             return 0;
         }

@@ -103,6 +103,11 @@ final class ClientHosts implements HostsAccess {
     }
 
     @Override
+    public SnapshotStream backupOnlyOf(SurveyedGroup group) throws IOException {
+        return get(HostsOfClient.backup(client.hosts(), group));
+    }
+
+    @Override
     public void create(GroupId group, List<String> hosts) throws IOException {
         List<Endpoint> members = resolve(hosts);
         List<NodeId> ids = members.stream().map(Endpoint::id).sorted().toList();

@@ -32,7 +32,7 @@ public final class Cluster extends ServerOptions {
         return group == null
                 ? "node " + member + " is removed: it can be stopped now"
                 : "host " + member + " is removed from group " + group + ": unless it is dead, delete its"
-                        + " replica with 'raftkit group remove " + group + " --host " + member + "'";
+                        + " replica with 'raftkit group remove " + group + " --host " + member + " --yes'";
     }
 
     /** Connects to the cluster that the options select. */

@@ -69,10 +69,21 @@ public final class Deployment {
 
     /** The group of this name that has a replica on the host, or else the only one. */
     SurveyedGroup group(GroupId name, NodeId host) throws IOException {
-        Optional<SurveyedGroup> own = named(name).stream()
+        Optional<SurveyedGroup> own = findOn(host, name);
+        return own.isPresent() ? own.get() : group(name);
+    }
+
+    /** The cluster of this name that has a replica on the host. */
+    public SurveyedGroup on(NodeId host, GroupId name) throws IOException {
+        return findOn(host, name)
+                .orElseThrow(() -> new IOException(
+                        "host " + host + " has not reported a replica of group " + name + ": see 'raftkit status'"));
+    }
+
+    private Optional<SurveyedGroup> findOn(NodeId host, GroupId name) {
+        return named(name).stream()
                 .filter(group -> group.replicas().containsKey(host))
                 .findAny();
-        return own.isPresent() ? own.get() : group(name);
     }
 
     private List<SurveyedGroup> named(GroupId name) {
@@ -98,8 +109,8 @@ public final class Deployment {
                 .collect(Collectors.joining("; "));
         String remedy = all.stream().anyMatch(group -> group.isSupersededAmong(all))
                 ? "Set the superseded replicas aside with 'raftkit host clean HOST'. If the other cluster was"
-                        + " only a trial, delete that with 'raftkit group remove " + name + " --host HOST'"
-                : "Keep one, and delete each other replica with 'raftkit group remove " + name + " --host HOST'";
+                        + " only a trial, delete that with 'raftkit group remove " + name + " --host HOST --yes'"
+                : SurveyedGroup.adviceForRivals(name.value());
         return Optional.of("different clusters have the name " + name + ": " + clusters + ". " + remedy);
     }
 

@@ -140,7 +140,7 @@ public final class GroupCommand {
             ReplicaFacts old = group.replicas().get(host);
             if (!isMember && old != null && !old.members().isEmpty()) {
                 throw new IOException("host " + host + " has an old replica of group " + name + ", and is no member:"
-                        + " delete that first with 'raftkit group remove " + name + " --host " + host + "'");
+                        + " delete that first with 'raftkit group remove " + name + " --host " + host + " --yes'");
             }
             hosts.join(name, host, known);
             if (isMember) {

@@ -69,13 +69,15 @@ public final class HostCommand {
                 "Deletes the replicas of a host whose removal their leaders confirm.",
                 "Replicas of superseded clusters are set aside with their data."
             },
-            footer = {"", "Example: raftkit host clean n3"})
+            footer = {"", "Example: raftkit host clean n3,n4"})
     int clean(
             @Mixin ServerOptions on,
             @Mixin JobOptions job,
-            @Parameters(paramLabel = "HOST", description = HOST) NodeId host)
+            @Parameters(arity = "1", split = ",", paramLabel = "HOST", description = "The ids of the hosts.")
+                    List<NodeId> hosts)
             throws IOException {
-        return job.run(on, new CleanHost(host), "host " + host + " has no old replicas");
+        String subject = (hosts.size() == 1 ? "host %s has" : "hosts %s have").formatted(Deployment.names(hosts));
+        return job.run(on, new CleanHost(hosts), subject + " no old replicas");
     }
 
     @Command(

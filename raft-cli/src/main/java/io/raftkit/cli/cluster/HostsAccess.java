@@ -30,6 +30,11 @@ public interface HostsAccess extends AutoCloseable {
     /** Opens a backup of a group, preferably at the first of these hosts. */
     SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException;
 
+    /** Opens a backup of one of several clusters with the same name, as the first request for that name. */
+    default SnapshotStream backupOnlyOf(SurveyedGroup group) throws IOException {
+        return backup(group.name(), group.hosts());
+    }
+
     /** Like {@link ClusterAccess#confirmVersion}, for a group of the {@link #survey}. From any thread. */
     void confirmVersion(SurveyedGroup group, int version) throws IOException;
 

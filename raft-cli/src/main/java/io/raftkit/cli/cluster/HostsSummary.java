@@ -39,9 +39,11 @@ final class HostsSummary {
                 .toList();
         long degraded = deployment.groups().stream()
                 .filter(group -> !deployment.down(group).isEmpty())
+                .map(SurveyedGroup::name)
+                .distinct()
                 .count();
         ObjectNode document = Cluster.JSON.createObjectNode();
-        document.put("groups", deployment.groups().size()).put("degraded", degraded);
+        document.put("groups", deployment.groupNames().size()).put("degraded", degraded);
         Table hosts = new Table("HOST", "REPLICAS", "LEADERS", "TROUBLED", "PROBLEM");
         document.put("complete", survey.gaps(lost.ids()).isEmpty());
         Stream.concat(survey.hosts().keySet().stream(), survey.silent().keySet().stream())
@@ -63,8 +65,10 @@ final class HostsSummary {
         options.print(document, hosts);
         placement(survey).forEach(options::progress);
         options.progress("");
-        options.progress(count(deployment.groups().size(), "group") + ", "
-                + (troubled.isEmpty() ? "none" : troubled.size()) + " with trouble"
+        options.progress(count(deployment.groupNames().size(), "group") + ", "
+                + (troubled.isEmpty()
+                        ? "none"
+                        : troubled.stream().map(SurveyedGroup::name).distinct().count()) + " with trouble"
                 + (degraded == 0 ? "" : ", " + degraded + " with a member that does not answer"));
         if (!troubled.isEmpty()) {
             table(deployment, troubled.subList(0, Math.min(troubled.size(), MAX_GROUPS)))

@@ -216,7 +216,8 @@ public class ServerOptions {
         return token;
     }
 
-    ParameterException wrongUsage(String message) {
+    /** The error that ends the command with exit code 2. */
+    public ParameterException wrongUsage(String message) {
         return new ParameterException(Objects.requireNonNull(command).commandLine(), message);
     }
 

@@ -64,7 +64,7 @@ public final class VersionCommand {
     private static String confirmAll(HostsAccess hosts, LostHosts lost, int version) throws IOException {
         Deployment deployment = new Deployment(hosts.survey());
         List<String> failures = failures(hosts, deployment, version);
-        int total = deployment.groups().size();
+        int total = deployment.groupNames().size();
         String result = "application version " + version + " is in force in " + (total - failures.size()) + " of "
                 + HostsSummary.count(total, "group") + " on " + Deployment.names(deployment.answering());
         if (!failures.isEmpty()) {
@@ -83,7 +83,10 @@ public final class VersionCommand {
                     .map(group ->
                             CompletableFuture.supplyAsync(() -> tryToConfirm(hosts, deployment, group, version), pool))
                     .toList();
-            return answers.stream().flatMap(answer -> answer.join().stream()).toList();
+            return answers.stream()
+                    .flatMap(answer -> answer.join().stream())
+                    .distinct()
+                    .toList();
         } finally {
             pool.shutdownNow();
         }

@@ -54,6 +54,11 @@ final class ClusterChoice {
         return chosen;
     }
 
+    /** Takes the operator's choice, before the first call. */
+    void prescribe(ClusterId cluster) {
+        chosen = cluster;
+    }
+
     /** Whether clusters were named, and none is chosen. No server may get a call then. */
     boolean isOpen() {
         return chosen.equals(ClusterId.NONE) && !answers.isEmpty();

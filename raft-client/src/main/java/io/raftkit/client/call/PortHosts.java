@@ -14,9 +14,11 @@ import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.Step;
 import io.raftkit.deployment.Survey;
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.RequestFuture;
+import io.raftkit.spi.SnapshotStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,6 +32,11 @@ public final class PortHosts implements Hosts {
     public PortHosts(Calls calls) {
         this.calls = calls;
         this.servers = calls.servers();
+    }
+
+    /** See {@link RemoteBackup#openOf}. */
+    public CompletableFuture<SnapshotStream> backup(SurveyedGroup group) {
+        return RemoteBackup.openOf(calls.servers().client(), group);
     }
 
     @Override

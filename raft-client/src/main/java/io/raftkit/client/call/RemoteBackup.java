@@ -5,6 +5,7 @@ import io.raftkit.client.backup.BackupReceiver;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Requests;
+import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ReadTimeoutException;
@@ -42,6 +43,17 @@ public final class RemoteBackup implements BackupReceiver.Pieces {
 
     public static CompletableFuture<SnapshotStream> openAt(Calls calls, NodeId server) {
         return open(calls, () -> openAtFirst(calls, List.of(server)));
+    }
+
+    /** Binds a client that has not used the group's name yet to this cluster, and asks only the hosts of that. */
+    static CompletableFuture<SnapshotStream> openOf(Connections client, SurveyedGroup group) {
+        Calls calls = client.calls(group.name().value());
+        Runnable prepare = () -> {
+            calls.servers().choice().prescribe(group.cluster());
+            calls.servers().list().addHosts();
+        };
+        return CompletableFuture.runAsync(prepare, client::execute)
+                .thenCompose(prepared -> open(calls, () -> openAtFirst(calls, group.hosts())));
     }
 
     /** Opens a backup at any server that makes one. {@code locate} is a request that finds the hosts of the group. */
