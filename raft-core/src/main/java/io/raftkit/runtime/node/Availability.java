@@ -220,6 +220,10 @@ public final class Availability {
 
     /** The time since a leader was last known, or since the start; zero if one is known. */
     public Duration withoutLeader() {
-        return isLeaderKnown ? Duration.ZERO : Duration.ofNanos(clock.nanoTime() - leaderKnownAt);
+        if (isLeaderKnown) {
+            return Duration.ZERO;
+        }
+        long since = leaderKnownAt; // before the clock, because the raft loop may set it meanwhile
+        return Duration.ofNanos(clock.nanoTime() - since);
     }
 }

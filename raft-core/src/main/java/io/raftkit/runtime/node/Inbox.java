@@ -83,6 +83,9 @@ public final class Inbox {
     private boolean isReplicating;
     private int yieldedTurns;
 
+    /** {@link #waitingSince} of the last batch. The next proposal overwrites that field as soon as the lock is free. */
+    private long takenSince;
+
     @Inject
     public Inbox(NodeLoops loops, Lifecycle lifecycle, Measurements measurements, NodeSettings settings) {
         this.raft = loops.raft();
@@ -261,7 +264,7 @@ public final class Inbox {
         if (!proposed.isEmpty()) {
             yieldedTurns = 0;
             if (measurements.isObserved()) {
-                long waited = raft.nanoTime() - waitingSince;
+                long waited = raft.nanoTime() - takenSince;
                 measurements.report(each -> each.passed(Stage.QUEUE, self, waited));
             }
             taken.add(new Input.Propose(proposed));
@@ -281,6 +284,7 @@ public final class Inbox {
     /** As many as fit into one batch of entries, which is also one message if they are forwarded. */
     private List<Proposal> takeProposals() {
         synchronized (proposalLock) {
+            takenSince = waitingSince;
             List<Proposal> taken = new ArrayList<>(Math.min(proposals.size(), MAX_BATCH));
             long bytes = 0;
             for (Proposal next = proposals.peek(); next != null; next = proposals.peek()) {
