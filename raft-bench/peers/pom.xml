@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.raftkit</groupId>
+      <artifactId>raft-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftkit</groupId>
       <artifactId>raft-storage-rocksdb</artifactId>
     </dependency>
     <dependency>

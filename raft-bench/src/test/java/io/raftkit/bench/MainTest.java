@@ -24,6 +24,11 @@ class MainTest {
         compare --groups 2 --keys 1   | needs at least as many --keys
         compare --groups 2 --processes | cannot be measured with --processes
         groups --contenders raftkit-disk | raftkit-disk cannot be measured with --groups
+        compare --clients 1           | raftkit cannot be measured with --clients
+        compare --clients -1          | at least 0
+        compare --clients 0,1         | none of the contenders can be measured with --clients 1
+        compare --clients 1 --groups 2 | --groups cannot be measured with --clients
+        latency --contenders echo     | echo needs --clients
         groups --groups 0             | at least 1
         latency --contenders none     | unknown library none
         compare --log com.example.No  | cannot use com.example.No as log: expected mapdb, memory

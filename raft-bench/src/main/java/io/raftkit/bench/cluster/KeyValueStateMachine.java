@@ -15,6 +15,11 @@ import java.util.Map;
 public final class KeyValueStateMachine implements StateMachine {
     private final KeyValueMap map = new KeyValueMap();
 
+    /** The state, for a state machine with other commands and the same snapshots. */
+    public KeyValueMap map() {
+        return map;
+    }
+
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
         map.apply(command.asByteBuffer());

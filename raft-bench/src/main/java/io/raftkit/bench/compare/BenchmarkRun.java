@@ -28,12 +28,14 @@ final class BenchmarkRun {
     private final JvmLauncher launcher;
     private final Machine machine;
     private final List<RaftLibrary> libraries;
+    private final Map<String, RaftLibrary.Settings> settings = new LinkedHashMap<>();
     private final Path out;
     private final List<Measurement> measurements = new ArrayList<>();
 
     BenchmarkRun(String command, List<RaftLibrary> libraries, JvmLauncher launcher, Path out) throws IOException {
         this.command = command;
         this.libraries = libraries;
+        libraries.forEach(library -> settings.put(library.name(), library.settings()));
         this.out = Files.createDirectories(out);
         this.launcher = launcher;
         this.machine = Machine.inspect(launcher.directory());
@@ -93,7 +95,8 @@ final class BenchmarkRun {
 
     private static boolean supports(RaftLibrary library, Scenario scenario) {
         boolean hasReads = !Set.of("write", Workload.IDLE).contains(scenario.workload());
-        return !hasReads || library.reads().contains(Workload.level(scenario.workload()));
+        return library.worksWith(scenario.setup().clients())
+                && (!hasReads || library.reads().contains(Workload.level(scenario.workload())));
     }
 
     /** Measures one scenario, prints the result, and saves all results so far. */
@@ -148,8 +151,6 @@ final class BenchmarkRun {
     }
 
     private Report report() {
-        Map<String, RaftLibrary.Settings> settings = new LinkedHashMap<>();
-        libraries.forEach(library -> settings.put(library.name(), library.settings()));
         return new Report(command, when, machine, launcher.options(), settings, List.copyOf(measurements));
     }
 }

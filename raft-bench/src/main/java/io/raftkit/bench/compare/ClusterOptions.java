@@ -23,7 +23,8 @@ final class ClusterOptions {
             paramLabel = "NAMES",
             defaultValue = "raftkit",
             description = "Libraries, separated by commas: raftkit, raftkit-nonblocking, raftkit-no-snapshots,"
-                    + " raftkit-session, raftkit-client, raftkit-disk.")
+                    + " raftkit-session, raftkit-client, raftkit-disk; whole servers: raftkit-server (bytes),"
+                    + " raftkit-json, raftkit-protobuf; only with --clients: etcd, echo.")
     Names contenders;
 
     @Option(

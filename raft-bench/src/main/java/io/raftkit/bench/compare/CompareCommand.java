@@ -104,7 +104,8 @@ public final class CompareCommand implements Callable<Integer> {
         for (int size : members.all()) {
             for (int valueBytes : values.all()) {
                 for (Setup setup : setups()) {
-                    clusters.add(load.scenario().withSizes(size, valueBytes).withSetup(setup));
+                    clusters.addAll(load.withClients(
+                            load.scenario().withSizes(size, valueBytes).withSetup(setup)));
                 }
             }
         }

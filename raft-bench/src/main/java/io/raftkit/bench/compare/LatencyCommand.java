@@ -48,16 +48,19 @@ public final class LatencyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Scenario scenario = load.scenario().withSizes(members, value).withWorkload(workload);
+        List<Scenario> scenarios =
+                load.withClients(load.scenario().withSizes(members, value).withWorkload(workload));
         BenchmarkRun run = load.newRun();
         if (rates.all().isEmpty()) {
             for (int round = 1; round <= load.rounds; round++) {
-                measureAtPercents(run, scenario.withOutstanding(capacityOutstanding), percents.all(), round);
+                for (Scenario scenario : scenarios) {
+                    measureAtPercents(run, scenario.withOutstanding(capacityOutstanding), percents.all(), round);
+                }
             }
         } else {
             run.measureInRounds(
                     rates.all().stream()
-                            .map(rate -> List.of(scenario.withRate(rate, 0)))
+                            .flatMap(rate -> scenarios.stream().map(each -> List.of(each.withRate(rate, 0))))
                             .toList(),
                     load.rounds);
         }

@@ -5,6 +5,7 @@ import io.raftkit.bench.compare.measurement.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -30,6 +31,14 @@ final class LoadOptions {
 
     @Option(names = "--processes", description = "Runs each member in its own JVM, and the load in the leader's.")
     boolean processes;
+
+    @Option(
+            names = "--clients",
+            paramLabel = "NUMBERS",
+            defaultValue = "0",
+            description = "Remote clients that share the requests, with a JVM for them and one for each server;"
+                    + " 0 sends the requests in the leader's JVM.")
+    Parser.Numbers clients;
 
     @Option(names = "--tls", description = "Connects the members with TLS 1.3; only for RaftKit.")
     boolean tls;
@@ -62,9 +71,30 @@ final class LoadOptions {
         return new Setup(processes, tls, roundTripMillis, randomKeys, fill);
     }
 
+    /** The scenario with each number of clients. */
+    List<Scenario> withClients(Scenario scenario) {
+        return clients.all().stream()
+                .map(count -> scenario.withSetup(scenario.setup().withClients(count)))
+                .toList();
+    }
+
     BenchmarkRun newRun() throws IOException {
+        List<RaftLibrary> libraries = cluster.libraries();
+        for (RaftLibrary library : libraries) {
+            if (clients.all().stream().noneMatch(library::worksWith)) {
+                throw new UsageException(library.name()
+                        + (library.worksWith(0)
+                                ? " cannot be measured with --clients: use a server, such as raftkit-json"
+                                : " needs --clients of 1 or more"));
+            }
+        }
+        for (int count : clients.all()) {
+            if (libraries.stream().noneMatch(library -> library.worksWith(count))) {
+                throw new UsageException("none of the contenders can be measured with --clients " + count);
+            }
+        }
         String line =
                 String.join(" ", command.root().commandLine().getParseResult().originalArgs());
-        return new BenchmarkRun(line, cluster.libraries(), cluster.launcher(), out);
+        return new BenchmarkRun(line, libraries, cluster.launcher(), out);
     }
 }

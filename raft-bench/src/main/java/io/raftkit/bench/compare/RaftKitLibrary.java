@@ -174,11 +174,11 @@ public class RaftKitLibrary implements RaftLibrary {
         return NettyTransport.listenOn(member.host(), member.port(), options.build());
     }
 
-    private static NodeId id(int number) {
+    static NodeId id(int number) {
         return NodeId.of("n" + (number + 1));
     }
 
-    private static List<Endpoint> endpoints(MemberConfig member) {
+    static List<Endpoint> endpoints(MemberConfig member) {
         List<Endpoint> endpoints = new ArrayList<>();
         for (int port : member.ports()) {
             endpoints.add(new Endpoint(id(endpoints.size()), member.host() + ":" + port));

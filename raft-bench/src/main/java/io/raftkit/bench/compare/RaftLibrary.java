@@ -31,6 +31,11 @@ public interface RaftLibrary {
     /** Starts one member, which elects a leader with the others as soon as it reaches them. */
     Member start(MemberConfig config) throws Exception;
 
+    /** Whether it can be measured with so many remote clients; 0 stands for requests in the leader's process. */
+    default boolean worksWith(int clients) {
+        return clients == 0;
+    }
+
     /** Whether it implements {@link #startHost}. */
     default boolean hasGroups() {
         return false;

@@ -8,7 +8,17 @@ import io.raftkit.bench.cluster.Leadership;
 import io.raftkit.bench.cluster.LoadGenerator;
 import io.raftkit.bench.cluster.LocalCluster;
 import io.raftkit.bench.cluster.Operations;
+import io.raftkit.bench.compare.MemberConfig;
+import io.raftkit.bench.compare.RaftKitServer;
+import io.raftkit.bench.compare.measurement.Scenario;
+import io.raftkit.bench.compare.process.InProcessCluster;
+import io.raftkit.bench.compare.process.MeasuredCluster;
+import io.raftkit.bench.compare.process.MeasurementProcess;
+import io.raftkit.bench.compare.process.Network;
+import io.raftkit.bench.compare.process.ServedCluster;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
@@ -44,6 +54,8 @@ public class ClusterBenchmark extends DiskSuite {
     /** Concurrent writes that give each key a value for the reads. */
     private static final int FILLING = 256;
 
+    private static final String NO_SERVER = "none";
+
     /** The log store, see {@link AdapterKind#factory}. */
     @Param("mapdb")
     public String log = "";
@@ -64,6 +76,17 @@ public class ClusterBenchmark extends DiskSuite {
     @Param("write")
     public String operation = "";
 
+    /**
+     * {@code none} for bare nodes; or whole servers with metrics, the default adapters and a hash map as state, whose
+     * commands are {@code bytes}, {@code json} or {@code protobuf}.
+     */
+    @Param(NO_SERVER)
+    public String server = NO_SERVER;
+
+    /** Clients of the servers, each with a connection and a session; 0 sends the operations to the leader's node. */
+    @Param("0")
+    public int clients;
+
     /** Number of nodes. */
     @Param("3")
     public int nodes;
@@ -81,6 +104,7 @@ public class ClusterBenchmark extends DiskSuite {
     public int keys;
 
     LocalCluster cluster;
+    private Runnable requireNoFailure;
     private Leadership leadership;
     private LoadGenerator.ClosedLoop loop;
 
@@ -92,6 +116,15 @@ public class ClusterBenchmark extends DiskSuite {
         if (nodes < 1 || keys < 1 || outstanding < 1 || value < 0) {
             throw new IllegalArgumentException("nodes, keys and outstanding must be 1 or more, and value 0 or more");
         }
+        if (server.equals(NO_SERVER) && clients == 0) {
+            startNodes(directory);
+        } else {
+            startServers(directory);
+        }
+        loop = new LoadGenerator.ClosedLoop(leadership, outstanding);
+    }
+
+    private void startNodes(Path directory) throws Exception {
         Adapters adapters = Adapters.named(log, snapshots, transport, state);
         cluster = closing(LocalCluster.start(nodes, directory, adapters));
         Operations operations = closing(new Operations(operation, adapters.state(), keys, value));
@@ -103,7 +136,32 @@ public class ClusterBenchmark extends DiskSuite {
         if (operation.equals("lease")) {
             cluster.grantLease();
         }
-        loop = new LoadGenerator.ClosedLoop(leadership, outstanding);
+        requireNoFailure = cluster::requireNoFailure;
+    }
+
+    private void startServers(Path directory) throws Exception {
+        RaftKitServer library = switch (server) {
+            case "bytes" -> new RaftKitServer();
+            case "json" -> new RaftKitServer.WithJson();
+            case "protobuf" -> new RaftKitServer.WithProtobuf();
+            default ->
+                throw new IllegalArgumentException(
+                        "server must be bytes, json or protobuf, or none without clients, but is " + server);
+        };
+        if (!List.of(log, snapshots, transport, state).equals(List.of("mapdb", "file", "netty", "counter"))
+                || !Set.of("write", "linearizable", "mixed").contains(operation)) {
+            throw new IllegalArgumentException(
+                    "a server takes no other adapters, and only the operations write, linearizable and mixed");
+        }
+        var setup = new io.raftkit.bench.compare.measurement.Setup(false, false, 0, false, false, 0, 0, clients);
+        Scenario scenario = new Scenario(library.name(), operation, nodes, outstanding, 0, 0, value, keys, 0, 0, setup);
+        List<MemberConfig> members = closing(new Network(scenario, directory)).members();
+        MeasuredCluster servers = closing(
+                clients > 0
+                        ? new ServedCluster(library, members, setup)
+                        : InProcessCluster.start(library, members, setup));
+        leadership = MeasurementProcess.prepare(scenario, servers);
+        requireNoFailure = servers::requireNoFailure;
     }
 
     /** Starts the concurrent operations. */
@@ -130,7 +188,7 @@ public class ClusterBenchmark extends DiskSuite {
     public void drain() throws Exception {
         try {
             loop.drain();
-            cluster.requireNoFailure();
+            requireNoFailure.run();
         } catch (IllegalStateException e) {
             stop();
             throw e;

@@ -10,19 +10,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.ServerChannel;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.raftkit.bench.cluster.Samples;
+import io.raftkit.bench.cluster.Sockets;
 import io.raftkit.codec.MessageCodec;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogEntry;
@@ -109,11 +101,11 @@ final class NettyLink implements Link {
         this.message = frame(MessageCodec.encode(Samples.appendEntries(entries)).toBytes());
         this.response =
                 frame(MessageCodec.encode(Samples.appendEntriesResponse()).toBytes());
-        this.sending = new MultiThreadIoEventLoopGroup(1, handlers());
-        this.receiving = new MultiThreadIoEventLoopGroup(1, handlers());
+        this.sending = new MultiThreadIoEventLoopGroup(1, Sockets.handlers());
+        this.receiving = new MultiThreadIoEventLoopGroup(1, Sockets.handlers());
         this.listening = new ServerBootstrap()
                 .group(receiving)
-                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : server())
+                .channel(Sockets.server())
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(initializer(false))
                 .bind(InetAddress.getLoopbackAddress(), 0)
@@ -121,21 +113,13 @@ final class NettyLink implements Link {
                 .channel();
         this.sender = new Bootstrap()
                 .group(sending)
-                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+                .channel(Sockets.client())
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(256 << 10, 1 << 20))
                 .handler(initializer(true))
                 .connect(listening.localAddress())
                 .syncUninterruptibly()
                 .channel();
-    }
-
-    private static Class<? extends ServerChannel> server() {
-        return NioServerSocketChannel.class;
-    }
-
-    private static IoHandlerFactory handlers() {
-        return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
     private static ByteBuf frame(Bytes content) {

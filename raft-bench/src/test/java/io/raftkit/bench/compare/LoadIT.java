@@ -13,6 +13,7 @@ import io.raftkit.bench.cluster.Leadership;
 import io.raftkit.bench.cluster.LoadGenerator;
 import io.raftkit.bench.cluster.LoadGenerator.Latencies;
 import io.raftkit.bench.cluster.LoadGenerator.Window;
+import io.raftkit.bench.compare.measurement.CpuByRole;
 import io.raftkit.bench.compare.measurement.Measurement;
 import io.raftkit.bench.compare.measurement.Scenario;
 import io.raftkit.bench.compare.measurement.Setup;
@@ -45,6 +46,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -54,6 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Load generators with a member that completes requests at once, and with a real cluster. */
@@ -351,6 +354,25 @@ class LoadIT {
         Setup setup = new Setup(false, true, 0, false, true).withGroups(4, 6);
         Measurement result = measure(scenario("mixed", 16, 0).withSetup(setup), each -> each.perSecond() > 0);
         assertThat(ReportTables.workload(Report.Point.of(result.scenario()))).contains("4 groups beside 6 idle");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raftkit-json, 4, 0", "echo, 0, 1000"})
+    void remoteClientsAndTheirLeaderHaveProcessorTimesOfTheirOwn(String contender, int outstanding, long rate)
+            throws Exception {
+        Scenario scenario =
+                scenario("write", outstanding, rate).withLibrary(contender).withSetup(Setup.PLAIN.withClients(2));
+        JvmLauncher launcher = new JvmLauncher(directory, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"));
+
+        Measurement result = RepeatedMeasurement.until(
+                each -> !each.succeeded() || each.cpuByRole() != null,
+                () -> launcher.measure(List.of(scenario), 1).get(0));
+
+        assertThat(result.failure()).isNull();
+        CpuByRole used = Objects.requireNonNull(result.cpuByRole());
+        assertThat(used.leader()).isPositive();
+        assertThat(used.clients()).isPositive();
+        assertThat(directory).isEmptyDirectory();
     }
 
     /** No bound from above: that would be a timed test. */

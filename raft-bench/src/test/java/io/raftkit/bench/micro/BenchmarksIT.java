@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;
@@ -117,19 +119,49 @@ class BenchmarksIT {
         assertThat(applied).isEqualTo(concurrent + more);
     }
 
-    @Test
-    void clusterBenchmarkSurvivesAChangeOfTheLeader() throws Exception {
+    private ClusterBenchmark clusterBenchmark() {
         ClusterBenchmark benchmark = new ClusterBenchmark();
         benchmark.dir = directory.toString();
-        benchmark.log = "memory";
-        benchmark.snapshots = "memory";
-        benchmark.transport = "memory";
+        benchmark.log = "mapdb";
+        benchmark.snapshots = "file";
+        benchmark.transport = "netty";
         benchmark.state = "counter";
         benchmark.operation = "write";
         benchmark.nodes = 3;
         benchmark.keys = 1;
         benchmark.value = 16;
         benchmark.outstanding = 16;
+        return benchmark;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bytes, 0", "bytes, 1", "json, 2", "protobuf, 0"})
+    void wholeServerAnswersWritesAndReads(String server, int clients) throws Exception {
+        ClusterBenchmark benchmark = clusterBenchmark();
+        benchmark.server = server;
+        benchmark.clients = clients;
+        benchmark.operation = "mixed";
+        benchmark.nodes = 1;
+        LeaderChanges changes = new LeaderChanges();
+        benchmark.start();
+        try {
+            benchmark.fill();
+            for (int i = 0; i < 100; i++) {
+                benchmark.requests(changes);
+            }
+            benchmark.drain();
+        } finally {
+            benchmark.stop();
+        }
+        assertThat(changes.leaderChanges).as("failed requests").isZero();
+    }
+
+    @Test
+    void clusterBenchmarkSurvivesAChangeOfTheLeader() throws Exception {
+        ClusterBenchmark benchmark = clusterBenchmark();
+        benchmark.log = "memory";
+        benchmark.snapshots = "memory";
+        benchmark.transport = "memory";
         LeaderChanges changes = new LeaderChanges();
         benchmark.start();
         try {

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param stolenPercent all processor time that a hypervisor took, in percent of one core; omitted if it is 0
  * @param leaderChanges how often the leader changed under load; requests that failed were sent again. {@code
  *     results.json} omits it if it is 0
+ * @param cpuByRole processor time per request of each process; {@code null} and omitted if the members share a process,
+ *     or another one led at the end
  * @param failure why the measurement failed; {@code null} if it succeeded
  */
 public record Measurement(
@@ -43,7 +45,46 @@ public record Measurement(
         double foreignCpuPercent,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) double stolenPercent,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int leaderChanges,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CpuByRole cpuByRole,
         @Nullable String failure) {
+
+    /** A result without the processor time of each process. */
+    public Measurement(
+            Scenario scenario,
+            int round,
+            double perSecond,
+            Latency latency,
+            Latency fromSubmission,
+            double cpuMicrosPerOperation,
+            double cpuPercent,
+            double bytesPerOperation,
+            double writtenBytesPerOperation,
+            long collections,
+            long collectionMillis,
+            long fullCollections,
+            double foreignCpuPercent,
+            double stolenPercent,
+            int leaderChanges,
+            @Nullable String failure) {
+        this(
+                scenario,
+                round,
+                perSecond,
+                latency,
+                fromSubmission,
+                cpuMicrosPerOperation,
+                cpuPercent,
+                bytesPerOperation,
+                writtenBytesPerOperation,
+                collections,
+                collectionMillis,
+                fullCollections,
+                foreignCpuPercent,
+                stolenPercent,
+                leaderChanges,
+                null,
+                failure);
+    }
 
     /** Percentiles in microseconds. */
     public record Latency(double p50, double p90, double p99, double p999, double max) {
@@ -78,11 +119,13 @@ public record Measurement(
                 costs.judgeOtherLoad(),
                 100.0 * costs.stolenNanos() / costs.nanos(),
                 0,
+                null,
                 null);
     }
 
     public static Measurement failed(Scenario scenario, int round, String failure) {
-        return new Measurement(scenario, round, 0, Latency.NONE, Latency.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0, 0, failure);
+        return new Measurement(
+                scenario, round, 0, Latency.NONE, Latency.NONE, 0, 0, 0, 0, 0, 0, 0, -1, 0, 0, null, failure);
     }
 
     public boolean succeeded() {
@@ -90,14 +133,18 @@ public record Measurement(
     }
 
     public Measurement inRound(int number) {
-        return with(number, leaderChanges);
+        return with(number, leaderChanges, cpuByRole);
     }
 
     public Measurement withLeaderChanges(int number) {
-        return with(round, number);
+        return with(round, number, cpuByRole);
     }
 
-    private Measurement with(int number, int changes) {
+    public Measurement withCpuByRole(CpuByRole perRequest) {
+        return with(round, leaderChanges, perRequest);
+    }
+
+    private Measurement with(int number, int changes, @Nullable CpuByRole byRole) {
         return new Measurement(
                 scenario,
                 number,
@@ -114,6 +161,7 @@ public record Measurement(
                 foreignCpuPercent,
                 stolenPercent,
                 changes,
+                byRole,
                 failure);
     }
 }

@@ -69,13 +69,13 @@ public record ProcessCosts(
                 ProcessorTime.stolenNanos());
     }
 
-    /** The launcher, which runs the proxies, and the other members, which it has started. */
+    /** The launcher, which runs the proxies, and the members in other processes. */
     private static List<ProcessHandle> otherProcesses(Setup setup) {
         if (!setup.processes() && setup.roundTripMillis() == 0) {
             return List.of();
         }
         return ProcessHandle.current().parent().stream()
-                .flatMap(launcher -> Stream.concat(Stream.of(launcher), launcher.children()))
+                .flatMap(launcher -> Stream.concat(Stream.of(launcher), launcher.descendants()))
                 .filter(process -> !process.equals(ProcessHandle.current()))
                 .toList();
     }

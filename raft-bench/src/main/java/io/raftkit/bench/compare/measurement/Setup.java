@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
  * Where the members of a scenario run, and how their state is used. The record's components are fields of {@code
  * results.json}.
  *
- * @param processes whether each member has its own JVM; the load generator then runs in that of the leader
+ * @param processes whether each member has its own JVM; without clients, the load generator runs in the leader's
  * @param tls whether members connect with TLS
  * @param roundTripMillis delay that a proxy adds to each round trip between members; 0 for no proxy
  * @param randomKeys whether requests pick keys at random, and not in ascending order
  * @param filled whether each key is written before the warm-up; this is always done for reads
  * @param groups busy groups that share the keys and each server's port; 0 for a lone node
  * @param idleGroups further groups, which get no requests
+ * @param clients remote clients, each with its connection, in a further JVM; 0 for requests in the leader's process
  */
 public record Setup(
         boolean processes,
@@ -24,7 +25,8 @@ public record Setup(
         boolean randomKeys,
         boolean filled,
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) int groups,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int idleGroups) {
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int idleGroups,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) int clients) {
     /** One JVM, plain TCP, ascending keys. */
     public static final Setup PLAIN = new Setup(false, false, 0, false, false);
 
@@ -48,6 +50,12 @@ public record Setup(
         if (groups < 0 || idleGroups < 0) {
             throw new UsageException("--groups and --idle-groups must be at least 0");
         }
+        if (clients < 0) {
+            throw new UsageException("--clients must be at least 0, not " + clients);
+        }
+        if (groups > 0 && clients > 0) {
+            throw new UsageException("--groups cannot be measured with --clients");
+        }
         if (groups > 0 && processes) {
             throw new UsageException("--groups cannot be measured with --processes: the load needs all leaders");
         }
@@ -55,12 +63,17 @@ public record Setup(
 
     /** The setup of lone nodes. */
     public Setup(boolean processes, boolean tls, int roundTripMillis, boolean randomKeys, boolean filled) {
-        this(processes, tls, roundTripMillis, randomKeys, filled, 0, 0);
+        this(processes, tls, roundTripMillis, randomKeys, filled, 0, 0, 0);
     }
 
     /** The same with so many groups. A lone node, {@code busy} 0, has no idle ones beside it. */
     public Setup withGroups(int busy, int idle) {
-        return new Setup(processes, tls, roundTripMillis, randomKeys, filled, busy, busy == 0 ? 0 : idle);
+        return new Setup(processes, tls, roundTripMillis, randomKeys, filled, busy, busy == 0 ? 0 : idle, clients);
+    }
+
+    /** The same with so many remote clients, whose servers are always processes. */
+    public Setup withClients(int count) {
+        return new Setup(processes || count > 0, tls, roundTripMillis, randomKeys, filled, groups, idleGroups, count);
     }
 
     /** The groups in a few words. */
@@ -76,6 +89,7 @@ public record Setup(
     public String describe() {
         return (processes ? ", processes" : "")
                 + (groups > 0 ? ", " + describeGroups() : "")
+                + (clients > 0 ? ", " + clients + (clients == 1 ? " client" : " clients") : "")
                 + (tls ? ", TLS" : "")
                 + (roundTripMillis > 0 ? ", round trip " + roundTripMillis + " ms" : "")
                 + (randomKeys ? ", random keys" : "")

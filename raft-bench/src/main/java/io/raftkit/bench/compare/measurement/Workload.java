@@ -1,13 +1,17 @@
 package io.raftkit.bench.compare.measurement;
 
 import io.raftkit.bench.cluster.Client;
+import io.raftkit.bench.cluster.Completion;
 import io.raftkit.bench.cluster.KeyValueMap;
-import io.raftkit.bench.compare.Member;
 import io.raftkit.bench.compare.ReadLevel;
+import io.raftkit.bench.compare.Requester;
 import io.raftkit.bench.compare.UsageException;
 import java.nio.ByteBuffer;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /** The mix of reads and writes that one client thread sends. */
 public final class Workload {
@@ -31,11 +35,13 @@ public final class Workload {
     private final int keys;
     private final boolean isRandom;
     private final int readPercent;
+    private final boolean isClosedLoop;
 
     private Workload(byte[][] commands, Scenario scenario) {
         this.commands = commands;
         this.keys = scenario.keys();
         this.isRandom = scenario.setup().randomKeys() || scenario.setup().groups() > 1;
+        this.isClosedLoop = scenario.rate() == 0;
         this.readPercent = readPercent(scenario.workload());
     }
 
@@ -97,8 +103,27 @@ public final class Workload {
         return command;
     }
 
+    /**
+     * Spreads this workload over requesters, for one thread. In a closed loop, each has an equal share of the requests in
+     * flight, and sends its next one when it has an answer. At a fixed rate, they take turns.
+     */
+    public Client to(List<Requester> requesters) {
+        List<Client> clients = requesters.stream().map(this::to).toList();
+        if (clients.size() == 1) {
+            return clients.get(0);
+        }
+        if (!isClosedLoop) {
+            return (number, completion) ->
+                    clients.get((int) (number % clients.size())).send(number, completion);
+        }
+        // A closed loop reuses the completion of an answered request for the next one.
+        IdentityHashMap<Completion, Client> owners = new IdentityHashMap<>();
+        Function<Completion, Client> next = completion -> clients.get(owners.size() % clients.size());
+        return (number, completion) -> owners.computeIfAbsent(completion, next).send(number, completion);
+    }
+
     /** A client that sends this workload to a leader. */
-    public Client to(Member leader) {
+    public Client to(Requester leader) {
         return (number, completion) -> {
             int key = isRandom ? ThreadLocalRandom.current().nextInt(keys) : (int) (number % keys);
             if (number * STRIDE % HUNDRED < readPercent) {

@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.IntConsumer;
 
 /**
  * etcd's own protocol: gRPC over HTTP/2. Each request is a stream of its own, with a frame of headers and one of data.
@@ -36,9 +39,24 @@ final class EtcdProtocol implements ClientProtocol {
     private static final byte[] PUT = headers("Put");
     private static final byte[] GET = headers("Range");
 
+    private final IntConsumer onResponse;
+    private final Set<Integer> streamsWithData = new HashSet<>();
     private int stream = -1;
-    private boolean hasData;
     private int unacknowledgedBytes;
+
+    EtcdProtocol() {
+        this(answered -> {});
+    }
+
+    /** For many requests at a time: {@code onResponse} gets the stream of each complete response. */
+    EtcdProtocol(IntConsumer onResponse) {
+        this.onResponse = onResponse;
+    }
+
+    /** The stream of the last request. */
+    int stream() {
+        return stream;
+    }
 
     /** The headers of a request (RFC 7541). Those with a number are in the static table of the standard. */
     private static byte[] headers(String method) {
@@ -106,7 +124,6 @@ final class EtcdProtocol implements ClientProtocol {
 
     private void request(byte[] headers, byte[] message, ByteBuffer target) {
         stream += 2;
-        hasData = false;
         frame(headers.length, HEADERS, END_OF_HEADERS, stream, target).put(headers);
         frame(MESSAGE_HEADER_BYTES + message.length, DATA, END_OF_STREAM, stream, target)
                 .put((byte) 0) // not compressed
@@ -127,7 +144,17 @@ final class EtcdProtocol implements ClientProtocol {
             byte flags = received.get(start + 4);
             ByteBuffer payload = received.slice(start + FRAME_HEADER_BYTES, length);
             received.position(start + FRAME_HEADER_BYTES + length);
-            isComplete |= handle(type, flags, payload, reply);
+            int answered = received.getInt(start + 5);
+            if (type == DATA) {
+                streamsWithData.add(answered);
+            }
+            if (handle(type, flags, payload, reply)) {
+                if (!streamsWithData.remove(answered)) {
+                    throw new IOException("etcd has refused a request: " + ISO_8859_1.decode(payload));
+                }
+                isComplete = true;
+                onResponse.accept(answered);
+            }
         }
         return isComplete;
     }
@@ -135,16 +162,9 @@ final class EtcdProtocol implements ClientProtocol {
     /** Handles a frame; returns whether it ends the response. */
     private boolean handle(byte type, byte flags, ByteBuffer payload, ByteBuffer reply) throws IOException {
         switch (type) {
-            case DATA -> {
-                hasData = true;
-                allowMore(payload.remaining(), reply);
-            }
+            case DATA -> allowMore(payload.remaining(), reply);
             case HEADERS -> {
-                boolean isEnd = (flags & END_OF_STREAM) != 0;
-                if (isEnd && !hasData) {
-                    throw new IOException("etcd has refused a request: " + ISO_8859_1.decode(payload));
-                }
-                return isEnd;
+                return (flags & END_OF_STREAM) != 0;
             }
             case SETTINGS, PING -> {
                 if ((flags & ACKNOWLEDGED) == 0) {

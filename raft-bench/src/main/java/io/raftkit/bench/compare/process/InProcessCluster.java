@@ -4,16 +4,19 @@ import io.raftkit.bench.compare.Host;
 import io.raftkit.bench.compare.Member;
 import io.raftkit.bench.compare.MemberConfig;
 import io.raftkit.bench.compare.RaftLibrary;
+import io.raftkit.bench.compare.Requester;
+import io.raftkit.bench.compare.measurement.Roles;
 import io.raftkit.bench.compare.measurement.Setup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The members of a cluster that run in this process, each with its own port and directory. */
-public final class InProcessCluster implements AutoCloseable {
+public final class InProcessCluster implements MeasuredCluster {
     private static final long TIMEOUT_SECONDS = 60;
     private static final long RETRY_MILLIS = 10;
     private static final long IDLE_MILLIS = 200;
@@ -57,7 +60,18 @@ public final class InProcessCluster implements AutoCloseable {
         }
     }
 
-    void requireNoFailure() {
+    @Override
+    public List<Requester> awaitRequesters(byte[] command) throws InterruptedException {
+        return List.of(awaitLeader(command));
+    }
+
+    @Override
+    public Optional<Roles> roles(Setup setup) {
+        return setup.processes() ? Optional.of(Roles.ofThisLeader()) : Optional.empty();
+    }
+
+    @Override
+    public void requireNoFailure() {
         members.forEach(Member::requireNoFailure);
     }
 
@@ -70,7 +84,7 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     /** Waits until a leader has committed {@code command}, and returns it. */
-    Member awaitLeader(byte[] command) throws InterruptedException {
+    private Member awaitLeader(byte[] command) throws InterruptedException {
         long begin = System.nanoTime();
         Throwable last = null;
         while (System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS)) {
@@ -89,7 +103,7 @@ public final class InProcessCluster implements AutoCloseable {
     }
 
     /** Returns the reason if the command was not committed, {@code null} if it was. */
-    private static @Nullable Throwable commit(Member leader, byte[] command) throws InterruptedException {
+    static @Nullable Throwable commit(Requester leader, byte[] command) throws InterruptedException {
         CountDownLatch done = new CountDownLatch(1);
         AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
         leader.submit(command, failure -> {

@@ -30,10 +30,11 @@ public record JvmLauncher(Path directory, List<String> options) {
     /** Time that a JVM may take in addition to warm-up and measurement. */
     private static final long STARTUP_MILLIS = 180_000;
 
+    private static final long KILL_SECONDS = 10;
     private static final long FILL_MILLIS_PER_KEY = 1;
 
     /** Lines of a failed JVM's output that the result shows. */
-    private static final int LOG_LINES = 25;
+    private static final int LOG_LINES = 50;
 
     /** Measures scenarios in new JVMs with an empty directory. If one fails, each result has the reason. */
     public List<Measurement> measure(List<Scenario> scenarios, int round) throws IOException, InterruptedException {
@@ -64,7 +65,7 @@ public record JvmLauncher(Path directory, List<String> options) {
                         round,
                         "the JVM was still running after " + timeoutMillis(scenarios) + " ms" + tail(log));
             } finally {
-                processes.forEach(Process::destroyForcibly);
+                processes.forEach(process -> kill(process.toHandle()));
                 processes.forEach(process -> process.onExit().join());
             }
             return Arrays.stream(JSON.readValue(result.toFile(), Measurement[].class))
@@ -73,8 +74,22 @@ public record JvmLauncher(Path directory, List<String> options) {
         }
     }
 
+    /** Kills a process after its descendants, and waits for them, so that none writes to a deleted directory. */
+    static void kill(ProcessHandle process) {
+        if (process.isAlive()) {
+            process.children().forEach(JvmLauncher::kill);
+            process.destroyForcibly();
+            process.onExit()
+                    .completeOnTimeout(process, KILL_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        }
+    }
+
     private static List<List<MemberConfig>> byJvm(Scenario scenario, List<MemberConfig> members) {
-        return scenario.setup().processes() ? members.stream().map(List::of).toList() : List.of(members);
+        // The JVM of remote clients starts their servers.
+        return scenario.setup().processes() && scenario.setup().clients() == 0
+                ? members.stream().map(List::of).toList()
+                : List.of(members);
     }
 
     private static long timeoutMillis(List<Scenario> scenarios) {
@@ -113,7 +128,7 @@ public record JvmLauncher(Path directory, List<String> options) {
         return command(library, main, arguments).redirectError(log.toFile()).start();
     }
 
-    private ProcessBuilder command(RaftLibrary library, Class<?> main, List<String> arguments) {
+    ProcessBuilder command(RaftLibrary library, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);

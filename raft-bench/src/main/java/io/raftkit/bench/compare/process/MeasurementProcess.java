@@ -5,11 +5,14 @@ import io.raftkit.bench.cluster.Leadership;
 import io.raftkit.bench.cluster.LoadGenerator;
 import io.raftkit.bench.cluster.LoadGenerator.Latencies;
 import io.raftkit.bench.cluster.LoadGenerator.Window;
-import io.raftkit.bench.compare.Member;
 import io.raftkit.bench.compare.MemberConfig;
 import io.raftkit.bench.compare.RaftLibrary;
+import io.raftkit.bench.compare.RemoteLibrary;
+import io.raftkit.bench.compare.Requester;
+import io.raftkit.bench.compare.measurement.CpuByRole;
 import io.raftkit.bench.compare.measurement.Measurement;
 import io.raftkit.bench.compare.measurement.ProcessCosts;
+import io.raftkit.bench.compare.measurement.Roles;
 import io.raftkit.bench.compare.measurement.Scenario;
 import io.raftkit.bench.compare.measurement.Setup;
 import io.raftkit.bench.compare.measurement.Workload;
@@ -19,16 +22,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Main class of a JVM that measures one library and exits, so that no library runs with the heap, caches and compiled
  * code that another has left. With {@link Setup#processes}, each member has such a JVM, and the leader's measures.
+ * With {@link Setup#clients}, this JVM has the clients, and starts one for each server.
  */
 public final class MeasurementProcess {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -44,18 +50,16 @@ public final class MeasurementProcess {
         int exit = 1;
         try {
             List<Scenario> scenarios = List.of(JSON.readValue(arguments[0], Scenario[].class));
-            InProcessCluster cluster = InProcessCluster.start(
-                    RaftLibrary.named(scenarios.get(0).contender()),
-                    List.of(JSON.readValue(arguments[1], MemberConfig[].class)),
-                    scenarios.get(0).setup());
-            boolean isAlone = !scenarios.get(0).setup().processes();
-            if (!isAlone) {
-                cluster.awaitLeadership();
-                claimMeasurement(Path.of(arguments[2] + ".leader"));
-            }
-            JSON.writeValue(Path.of(arguments[2]).toFile(), measure(scenarios, cluster));
-            if (isAlone && scenarios.get(0).setup().groups() == 0) { // hundreds of groups may take minutes
-                cluster.close(); // Otherwise, another process would become leader and report that as a failure.
+            RaftLibrary library = RaftLibrary.named(scenarios.get(0).contender());
+            List<MemberConfig> members = List.of(JSON.readValue(arguments[1], MemberConfig[].class));
+            Setup setup = scenarios.get(0).setup();
+            Path result = Path.of(arguments[2]);
+            if (setup.clients() > 0) {
+                try (ServedCluster cluster = new ServedCluster((RemoteLibrary) library, members, setup)) {
+                    JSON.writeValue(result.toFile(), measure(scenarios, cluster));
+                }
+            } else {
+                measureInLeader(scenarios, InProcessCluster.start(library, members, setup), result);
             }
             exit = 0;
         } catch (Exception | LinkageError e) {
@@ -63,6 +67,19 @@ public final class MeasurementProcess {
         }
         // Some libraries leave threads running that would keep the JVM alive.
         System.exit(exit);
+    }
+
+    private static void measureInLeader(List<Scenario> scenarios, InProcessCluster cluster, Path result)
+            throws Exception {
+        boolean isAlone = !scenarios.get(0).setup().processes();
+        if (!isAlone) {
+            cluster.awaitLeadership();
+            claimMeasurement(Path.of(result + ".leader"));
+        }
+        JSON.writeValue(result.toFile(), measure(scenarios, cluster));
+        if (isAlone && scenarios.get(0).setup().groups() == 0) { // hundreds of groups may take minutes
+            cluster.close(); // Otherwise, another process would become leader and report that as a failure.
+        }
     }
 
     private static void claimMeasurement(Path claim) throws IOException {
@@ -74,38 +91,45 @@ public final class MeasurementProcess {
     }
 
     /** Measures scenarios that differ only in their load on one cluster. Several share one warm-up in equal parts. */
-    public static List<Measurement> measure(List<Scenario> scenarios, InProcessCluster cluster) throws Exception {
+    public static List<Measurement> measure(List<Scenario> scenarios, MeasuredCluster cluster) throws Exception {
         Scenario scenario = scenarios.get(0);
         RaftLibrary library = RaftLibrary.named(scenario.contender());
-        Workload workload = Workload.of(scenario);
-        Member leader = cluster.awaitLeader(workload.command(0));
-        if (scenario.setup().filled()
-                || workload.hasReads()
-                || scenario.workload().equals(Workload.IDLE)) {
-            // Gives reads values to find. Before an idle run, it also gets the code compiled.
-            LoadGenerator.sendEach(
-                    (key, done) -> leader.submit(workload.command((int) key), done),
-                    scenario.keys(),
-                    CONCURRENT_WHILE_FILLING);
-        }
-        Leadership leadership =
-                new Leadership(workload.to(leader), () -> workload.to(cluster.awaitLeader(workload.command(0))));
+        Leadership leadership = prepare(scenario, cluster);
+        var unusedCosts = ProcessCosts.now(scenario.setup()); // the first reading is slow, and would be late
         boolean isShared = scenarios.size() > 1;
         if (isShared) {
             for (Scenario each : scenarios) {
-                Window part = Window.startingNow(0, each.warmUpMillis() / scenarios.size());
-                var unused = run(each, generators(library, each, leadership), part);
+                Supplier<Window> part = () -> Window.startingNow(0, each.warmUpMillis() / scenarios.size());
+                var unused = run(each, generators(library, each, leadership), part, cluster);
             }
         }
         List<Measurement> results = new ArrayList<>();
         for (Scenario each : scenarios) {
             int changesBefore = leadership.changes();
-            Window window = Window.startingNow(isShared ? SETTLE_MILLIS : each.warmUpMillis(), each.windowMillis());
-            results.add(run(each, generators(library, each, leadership), window)
-                    .withLeaderChanges(leadership.changes() - changesBefore));
+            Supplier<Window> window =
+                    () -> Window.startingNow(isShared ? SETTLE_MILLIS : each.warmUpMillis(), each.windowMillis());
+            Measurement result = run(each, generators(library, each, leadership), window, cluster);
+            results.add(
+                    result.withLeaderChanges(Math.max(result.leaderChanges(), leadership.changes() - changesBefore)));
             cluster.requireNoFailure();
         }
         return results;
+    }
+
+    /** Waits for a leader, and fills its state if the scenario needs that. */
+    public static Leadership prepare(Scenario scenario, MeasuredCluster cluster) throws Exception {
+        Workload workload = Workload.of(scenario);
+        List<Requester> requesters = cluster.awaitRequesters(workload.command(0));
+        if (scenario.setup().filled()
+                || workload.hasReads()
+                || scenario.workload().equals(Workload.IDLE)) {
+            // Gives reads values to find. Before an idle run, it also gets the code compiled.
+            LoadGenerator.sendEach(
+                    (key, done) -> requesters.get(0).submit(workload.command((int) key), done),
+                    scenario.keys(),
+                    CONCURRENT_WHILE_FILLING);
+        }
+        return new Leadership(workload.to(requesters), () -> workload.to(cluster.awaitRequesters(workload.command(0))));
     }
 
     /** In a closed loop, the client threads that the library needs share the requests in flight. */
@@ -116,7 +140,7 @@ public final class MeasurementProcess {
         if (scenario.rate() > 0) {
             return List.of(new LoadGenerator.FixedRate(leadership, scenario.rate()));
         }
-        int threads = Math.min(library.submitters(), scenario.outstanding());
+        int threads = Math.min(scenario.setup().clients() > 0 ? 1 : library.submitters(), scenario.outstanding());
         List<LoadGenerator> generators = new ArrayList<>();
         for (int i = 0; i < threads; i++) {
             int remainder = i < scenario.outstanding() % threads ? 1 : 0;
@@ -126,7 +150,11 @@ public final class MeasurementProcess {
         return generators;
     }
 
-    private static Measurement run(Scenario scenario, List<LoadGenerator> generators, Window window) throws Exception {
+    private static Measurement run(
+            Scenario scenario, List<LoadGenerator> generators, Supplier<Window> time, MeasuredCluster cluster)
+            throws Exception {
+        Optional<Roles> roles = cluster.roles(scenario.setup());
+        Window window = time.get();
         ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "load"));
         try {
             List<Future<Latencies>> running = new ArrayList<>();
@@ -134,14 +162,22 @@ public final class MeasurementProcess {
                 running.add(threads.submit(() -> generator.run(window)));
             }
             TimeUnit.NANOSECONDS.sleep(window.begin() - System.nanoTime());
+            Optional<CpuByRole> atBegin = roles.map(Roles::used);
             ProcessCosts before = ProcessCosts.now(scenario.setup());
             TimeUnit.NANOSECONDS.sleep(window.end() - System.nanoTime());
+            Optional<CpuByRole> atEnd = roles.map(Roles::used);
             ProcessCosts costs = ProcessCosts.now(scenario.setup()).since(before);
             Latencies latencies = new Latencies();
             for (Future<Latencies> each : running) {
                 latencies.add(each.get());
             }
-            return Measurement.of(scenario, latencies, costs);
+            Measurement result = Measurement.of(scenario, latencies, costs);
+            if (!roles.map(Roles::leader).equals(cluster.roles(scenario.setup()).map(Roles::leader))) {
+                return result.withLeaderChanges(1); // remote clients may follow a leader without a failed request
+            }
+            return roles.isEmpty() || latencies.count() == 0
+                    ? result
+                    : result.withCpuByRole(atEnd.orElseThrow().perRequest(atBegin.orElseThrow(), latencies.count()));
         } finally {
             threads.shutdownNow();
         }

@@ -1,6 +1,8 @@
 package io.raftkit.bench.compare.process;
 
 import io.raftkit.bench.cluster.FreePorts;
+import io.raftkit.bench.compare.MemberConfig;
+import io.raftkit.bench.compare.ReadLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,28 +57,13 @@ public final class ServerProcesses implements AutoCloseable {
     /** Starts etcd. */
     public static ServerProcesses etcd(String program, Path directory) throws IOException {
         ServerProcesses servers = new ServerProcesses(directory, EtcdProtocol::new);
-        String members = IntStream.range(0, SERVERS)
-                .mapToObj(i -> (i + 1) + "=" + url(servers.peerPort(i)))
-                .collect(Collectors.joining(","));
+        List<Integer> peers = servers.ports.subList(SERVERS, 2 * SERVERS);
         for (int i = 0; i < SERVERS; i++) {
             String id = Integer.toString(i + 1);
-            String client = url(servers.ports.get(i));
-            String peer = url(servers.peerPort(i));
-            servers.start(
-                    id,
-                    List.of(program, "--name", id, "--data-dir", servers.data(id), "--log-level", "error"),
-                    List.of(
-                            "--listen-client-urls=" + client,
-                            "--advertise-client-urls=" + client,
-                            "--listen-peer-urls=" + peer,
-                            "--initial-advertise-peer-urls=" + peer,
-                            "--initial-cluster=" + members));
+            MemberConfig config = new MemberConfig(i, peers, Path.of(servers.data(id)), ReadLevel.LINEARIZABLE);
+            servers.start(id, List.of(program), EtcdLibrary.arguments(config, servers.ports.get(i)));
         }
         return servers;
-    }
-
-    private static String url(int port) {
-        return "http://127.0.0.1:" + port;
     }
 
     private int peerPort(int server) {

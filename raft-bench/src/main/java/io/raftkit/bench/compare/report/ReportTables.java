@@ -1,5 +1,6 @@
 package io.raftkit.bench.compare.report;
 
+import io.raftkit.bench.compare.measurement.CpuByRole;
 import io.raftkit.bench.compare.measurement.Machine;
 import io.raftkit.bench.compare.measurement.Measurement;
 import io.raftkit.bench.compare.measurement.OtherLoad;
@@ -14,13 +15,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /** The parts of a {@link Report}, as text and tables for the console and for {@link ReportPage}. */
 public final class ReportTables {
     private static final double MIB = 1 << 20;
 
     /** Number of columns that refer to requests. They are empty for an idle cluster. */
-    private static final int REQUEST_COLUMNS = 7;
+    private static final int REQUEST_COLUMNS = 10;
 
     /** The columns of the results, each with its explanation. */
     private static final Map<String, String> COLUMNS = columns();
@@ -36,6 +39,9 @@ public final class ReportTables {
         columns.put("p99 us", "99 % of the requests took at most this many microseconds");
         columns.put("p99.9 us", "99.9 % of the requests took at most this many microseconds");
         columns.put("CPU us/request", "processor time of all nodes and the load generator for each request");
+        columns.put("leader us", "the part of the leader's process, with the load generator if there are no clients");
+        columns.put("follower us", "the part of one follower's process, on average");
+        columns.put("clients us", "the part of the process with all remote clients and the load generator");
         columns.put("bytes/request", "heap that the measuring JVM, with its nodes, allocates for each request");
         columns.put("CPU %", "processor time of all nodes and the load generator, in percent of one core");
         columns.put("full GCs", "full garbage collections, which stop all nodes; the highest number in a round");
@@ -168,7 +174,20 @@ public final class ReportTables {
                 format("%,.0f", rounds.median(round -> round.latency().p99())),
                 format("%,.0f", rounds.median(round -> round.latency().p999())),
                 format("%,.1f", rounds.median(Measurement::cpuMicrosPerOperation)),
+                cpu(rounds, CpuByRole::leader),
+                cpu(rounds, CpuByRole::follower),
+                cpu(rounds, CpuByRole::clients),
                 format("%,.0f", rounds.median(Measurement::bytesPerOperation)));
+    }
+
+    /** Empty if no round has a time for this role. */
+    private static String cpu(RoundStatistics rounds, ToDoubleFunction<CpuByRole> role) {
+        double[] micros = rounds.rounds().stream()
+                .flatMap(round -> Stream.ofNullable(round.cpuByRole()))
+                .mapToDouble(role)
+                .filter(time -> time > 0)
+                .toArray();
+        return micros.length == 0 ? "" : format("%,.1f", Spread.of(micros).median());
     }
 
     private static List<String> processCells(RoundStatistics rounds) {

@@ -1,5 +1,6 @@
 package io.raftkit.bench.compare.report;
 
+import io.raftkit.bench.compare.RemoteLibrary;
 import io.raftkit.bench.compare.measurement.Measurement;
 import java.util.Arrays;
 import java.util.List;
@@ -57,7 +58,8 @@ public record RoundStatistics(List<Measurement> rounds) {
                 .filter(Measurement::succeeded)
                 .flatMapToDouble(own -> {
                     OptionalDouble best = all.entrySet().stream()
-                            .filter(entry -> !entry.getKey().equals(self))
+                            .filter(entry -> !entry.getKey().equals(self)
+                                    && !entry.getKey().equals(RemoteLibrary.ECHO))
                             .flatMap(entry -> entry.getValue().rounds().stream())
                             .filter(other -> other.succeeded() && other.round() == own.round())
                             .mapToDouble(Measurement::perSecond)

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClientProtocolTest {
@@ -34,6 +36,17 @@ class ClientProtocolTest {
 
         assertCompleteWithLastByte(protocol, HexFormat.of().parseHex(SETTINGS + HEADERS + DATA + LAST_HEADERS));
         assertThat(sent.position()).as("bytes that acknowledge the settings").isEqualTo(9);
+    }
+
+    @Test
+    void responsesOfEtcdMayOvertakeEachOther() throws IOException {
+        List<Integer> answered = new ArrayList<>();
+        String second = (HEADERS + DATA + LAST_HEADERS).replaceAll("00000001(88|0{10})", "00000003$1");
+
+        new EtcdProtocol(answered::add)
+                .receive(ByteBuffer.wrap(HexFormat.of().parseHex(HEADERS + DATA + second + LAST_HEADERS)), sent);
+
+        assertThat(answered).containsExactly(3, 1);
     }
 
     private void assertCompleteWithLastByte(ClientProtocol protocol, byte[] response) throws IOException {

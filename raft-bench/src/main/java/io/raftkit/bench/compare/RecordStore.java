@@ -1,0 +1,98 @@
+package io.raftkit.bench.compare;
+
+import io.raftkit.RaftAccess;
+import io.raftkit.bench.cluster.KeyValueMap;
+import io.raftkit.bench.cluster.KeyValueStateMachine;
+import io.raftkit.codec.v1.RequestIdV1;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.JsonCodec;
+import io.raftkit.typed.ProtobufCodec;
+import io.raftkit.typed.Protocol;
+import io.raftkit.typed.TypedClient;
+import io.raftkit.typed.TypedStateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+
+/**
+ * {@link KeyValueMap} as a typed state machine whose values are text.
+ *
+ * @param commands their codec
+ * @param put creates the command for a key and a value
+ * @param key reads the key of a command
+ * @param value reads its value
+ */
+record RecordStore<C>(
+        Codec<C> commands, BiFunction<Long, String, C> put, ToLongFunction<C> key, Function<C, String> value) {
+    static RecordStore<RecordCommand> json() {
+        return new RecordStore<>(
+                JsonCodec.of(RecordCommand.class), RecordCommand.Put::new, RecordCommand::key, RecordCommand::value);
+    }
+
+    /** Borrows a generated message of a number and a string, so that this module needs no protoc. */
+    static RecordStore<RequestIdV1> protobuf() {
+        return new RecordStore<>(
+                ProtobufCodec.of(RequestIdV1.getDefaultInstance()),
+                (key, value) ->
+                        RequestIdV1.newBuilder().setNumber(key).setOrigin(value).build(),
+                RequestIdV1::getNumber,
+                RequestIdV1::getOrigin);
+    }
+
+    private Protocol<C, String, String> protocol() {
+        return new Protocol<>(commands, Codec.TEXT, Codec.TEXT);
+    }
+
+    StateMachine stateMachine() {
+        KeyValueStateMachine state = new KeyValueStateMachine();
+        return protocol().stateMachine(new TypedStateMachine<>() {
+            @Override
+            public String apply(StateMachine.ApplyContext context, C command) {
+                state.map()
+                        .values()
+                        .put(key.applyAsLong(command), value.apply(command).getBytes(StandardCharsets.ISO_8859_1));
+                return "ok";
+            }
+
+            @Override
+            public String query(String query) {
+                byte[] found = state.map().get(Long.parseLong(query));
+                return found == null ? "" : new String(found, StandardCharsets.ISO_8859_1);
+            }
+
+            @Override
+            public StateMachine.Capture capture() {
+                return state.capture();
+            }
+
+            @Override
+            public void restore(InputStream source) throws IOException {
+                state.restore(source);
+            }
+        });
+    }
+
+    /** Opens a session with its first command. */
+    FutureRequester requester(RaftAccess access, Runnable onClose) {
+        TypedClient<C, String, String> client = protocol().client(access);
+        return new FutureRequester(
+                command -> client.propose(typed(command)), number -> client.query(Long.toString(number)), () -> {
+                    client.close();
+                    onClose.run();
+                });
+    }
+
+    /** The value has a letter for each byte, so that its size is the same in all formats. */
+    private C typed(byte[] command) {
+        byte[] letters = new byte[command.length - Long.BYTES];
+        for (int i = 0; i < letters.length; i++) {
+            letters[i] = (byte) ('a' + (command[Long.BYTES + i] & 0xf));
+        }
+        return put.apply(ByteBuffer.wrap(command).getLong(), new String(letters, StandardCharsets.ISO_8859_1));
+    }
+}

@@ -1,0 +1,14 @@
+package io.raftkit.bench.compare;
+
+/** One server of a cluster, as the benchmark watches it. */
+public interface RunningServer extends AutoCloseable {
+    /** Whether this server believes that it is the leader, and is ready for requests. */
+    boolean isLeader();
+
+    /** Throws if this server is known to take no part any more, so that the others must not be measured. */
+    default void requireNoFailure() {}
+
+    /** Stops the server. */
+    @Override
+    void close();
+}

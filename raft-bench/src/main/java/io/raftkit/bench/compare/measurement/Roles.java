@@ -1,0 +1,31 @@
+package io.raftkit.bench.compare.measurement;
+
+import java.time.Duration;
+import java.util.List;
+
+/** The processes of a cluster in which each member has its own. The clients are in this one, unless it is the leader. */
+public record Roles(ProcessHandle leader, List<ProcessHandle> followers) {
+    /** This process leads, and its parent has started the followers. */
+    public static Roles ofThisLeader() {
+        ProcessHandle self = ProcessHandle.current();
+        return new Roles(
+                self,
+                self.parent().stream()
+                        .flatMap(ProcessHandle::children)
+                        .filter(each -> !each.equals(self))
+                        .toList());
+    }
+
+    /** The processor time since the start of each process. */
+    public CpuByRole used() {
+        ProcessHandle self = ProcessHandle.current();
+        return new CpuByRole(
+                micros(leader),
+                followers.stream().mapToDouble(Roles::micros).average().orElse(0),
+                leader.equals(self) ? 0 : micros(self));
+    }
+
+    private static double micros(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e3;
+    }
+}

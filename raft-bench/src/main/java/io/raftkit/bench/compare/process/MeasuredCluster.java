@@ -1,0 +1,22 @@
+package io.raftkit.bench.compare.process;
+
+import io.raftkit.bench.compare.Requester;
+import io.raftkit.bench.compare.measurement.Roles;
+import io.raftkit.bench.compare.measurement.Setup;
+import java.util.List;
+import java.util.Optional;
+
+/** A running cluster, as the process with the load sees it. */
+public interface MeasuredCluster extends AutoCloseable {
+    /** Waits until a leader has committed {@code command}, and returns the ways to it: itself, or its clients. */
+    List<Requester> awaitRequesters(byte[] command) throws Exception;
+
+    /** Throws if a member takes no part any more. */
+    void requireNoFailure();
+
+    /** The processes of the members by their present roles; empty if they share one. */
+    Optional<Roles> roles(Setup setup) throws InterruptedException;
+
+    @Override
+    void close();
+}
