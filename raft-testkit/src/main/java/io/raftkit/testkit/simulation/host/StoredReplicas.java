@@ -187,7 +187,11 @@ final class StoredReplicas {
         if (!replica.hasRun() && requested.containsKey(replica.incarnation())) {
             wanted.putIfAbsent(id, replica.origin()); // the application repeats the call that has failed
         }
-        if (replica.hasRun()) { // a move goes on after a creation that the disk has failed
+        // A move goes on after a failed creation, and after its target has discarded the replica of an earlier attempt.
+        boolean isStillTarget = !id.equals(unwanted)
+                && !replica.isMoving()
+                && group.replicas().values().stream().anyMatch(SimulatedReplica::isMoving);
+        if (replica.hasRun() && !isStillTarget) {
             invited.remove(id);
         }
         group.replicas().remove(host.id());
