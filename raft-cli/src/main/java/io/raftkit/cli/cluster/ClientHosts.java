@@ -104,7 +104,7 @@ final class ClientHosts implements HostsAccess {
 
     @Override
     public SnapshotStream backupOnlyOf(SurveyedGroup group) throws IOException {
-        return get(HostsOfClient.backup(client.hosts(), group));
+        return get(HostsOfClient.of(client.hosts()).backup(group));
     }
 
     @Override

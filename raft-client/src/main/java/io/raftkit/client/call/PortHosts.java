@@ -5,13 +5,13 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import io.raftkit.client.admin.DeploymentText;
 import io.raftkit.client.admin.EarlierHosts;
 import io.raftkit.client.admin.FailureCode;
+import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.Operation;
 import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.HostReports;
 import io.raftkit.client.protocol.Requests;
 import io.raftkit.deployment.HostFacts;
-import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.Step;
 import io.raftkit.deployment.Survey;
 import io.raftkit.deployment.SurveyedGroup;
@@ -23,7 +23,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /** The hosts of a deployment at their client ports. Futures complete on the threads of the client. */
-public final class PortHosts implements Hosts {
+public final class PortHosts implements HostsOfClient.WithBackups {
     private static final long FOREVER = Long.MAX_VALUE / 2;
 
     private final Calls calls;
@@ -34,7 +34,7 @@ public final class PortHosts implements Hosts {
         this.servers = calls.servers();
     }
 
-    /** See {@link RemoteBackup#openOf}. */
+    @Override
     public CompletableFuture<SnapshotStream> backup(SurveyedGroup group) {
         return RemoteBackup.openOf(calls.servers().client(), group);
     }
