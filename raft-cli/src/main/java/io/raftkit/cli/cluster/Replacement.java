@@ -27,6 +27,9 @@ final class Replacement {
     /** A learner that serves gets a free place within a few heartbeats. */
     private static final int POLLS_TO_SEE_SPARE = 5;
 
+    /** A node that runs connects within about a second. */
+    private static final int POLLS_TO_CONNECT = 4;
+
     private static final Set<FailureCode> PASSING =
             Set.of(FailureCode.CONFLICT, FailureCode.UNAVAILABLE, FailureCode.NOT_LOST);
 
@@ -45,7 +48,7 @@ final class Replacement {
 
     void run() throws IOException, InterruptedException {
         Members before = cluster.members();
-        Member leaving = before.find(old).orElseThrow(() -> refusal("node " + old + " is not a member"));
+        Member leaving = before.find(old).orElseThrow(() -> noMember(before));
         boolean isInPlace = MemberChanges.isSameAddress(leaving.address(), member.address());
         if (!old.equals(member.id())) {
             if (isInPlace && before.find(member.id()).isEmpty()) {
@@ -61,6 +64,16 @@ final class Replacement {
             throw refusal("node " + old + " cannot replace itself. To move it, restart it with its new address; to"
                     + " replace it, choose a new id, or its address " + leaving.address());
         }
+    }
+
+    /** A wrong id leaves the same members as a finished replacement if the new node has joined by itself. */
+    private IOException noMember(Members now) {
+        return refusal("node " + old + " is not a member"
+                + now.find(member.id())
+                        .filter(found -> MemberChanges.isSameAddress(found.address(), member.address()))
+                        .map(found -> ", and node " + found.id() + " is one already, as " + Members.suffrage(found)
+                                + ": if the id " + old + " is right, it is replaced already")
+                        .orElse(""));
     }
 
     private static IOException refusal(String reason) {
@@ -97,6 +110,7 @@ final class Replacement {
         boolean wasMember = false; // the server may lag behind the leader
         boolean takesSteps = true;
         int pollsAsSpare = 0;
+        int polls = 0;
         while (true) {
             Members now = committed();
             Suffrage suffrage = now.find(member.id()).map(Member::suffrage).orElse(null);
@@ -121,6 +135,11 @@ final class Replacement {
             }
             if (wasMember && !isVoteKept && takesSteps) {
                 takesSteps = step();
+            }
+            if (++polls == POLLS_TO_CONNECT && !isConnected(member.id(), cluster.servers())) {
+                say("node " + member.id() + " has not connected at " + member.address()
+                        + ": start it there, and let it join. If the address is wrong, run 'raftkit member remove "
+                        + member.id() + "'");
             }
             Thread.sleep(POLL_MILLIS);
         }
@@ -223,7 +242,11 @@ final class Replacement {
         return (own != null && own.details() != null)
                 ? !"newcomer".equals(own.role())
                         && !"stopped".equals(own.details().cause())
-                : servers.values().stream().anyMatch(other -> other.connected().contains(id.value()));
+                : isConnected(id, servers);
+    }
+
+    private static boolean isConnected(NodeId id, Map<String, ServerView> servers) {
+        return servers.values().stream().anyMatch(other -> other.connected().contains(id.value()));
     }
 
     private void tolerate(IOException failure) throws IOException {

@@ -79,6 +79,25 @@ class MemberCommandTest {
     }
 
     @Test
+    void repeatedReplacementSaysThatTheNewNodeIsAMember() {
+        assertThatIOException()
+                .isThrownBy(() -> replace(cluster(true), "n7", "n2=:7002"))
+                .withMessageContainingAll("n2 is one already, as voter", "replaced already");
+    }
+
+    @Test
+    @Tag("full")
+    void waitNamesTheAddressOfANodeThatHasNotConnected() throws Exception {
+        String waits = "n1:voter n3:learner";
+        List<String> lines = new ArrayList<>();
+
+        MemberCommand.replace(
+                cluster(true, waits, waits, waits, waits, "n3:voter"), N1, Endpoint.parse("n3=:7003"), lines::add);
+
+        assertThat(lines).anyMatch(line -> line.startsWith("node n3 has not connected at :7003"));
+    }
+
+    @Test
     void newMemberMayHaveJoinedByItself() throws Exception {
         replace(cluster(true, "n1:voter n2:voter"), "n1", "n2=localhost:7002");
         assertThat(changes).containsExactly("remove n1");
