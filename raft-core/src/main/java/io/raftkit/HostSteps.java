@@ -1,5 +1,6 @@
 package io.raftkit;
 
+import io.raftkit.deployment.HostContext;
 import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.ReplicaFacts;
@@ -36,7 +37,14 @@ final class HostSteps extends LocalHost {
     @Override
     public HostFacts facts() {
         List<ReplicaFacts> all = host.stored().stream().map(this::facts).toList();
-        return new HostFacts(host.endpoint(), host.zone(), placement.isDrained(), placement.room(), all);
+        return new HostFacts(
+                host.endpoint(),
+                host.zone(),
+                placement.isDrained(),
+                placement.room(),
+                all,
+                HostContext.NONE,
+                placement.growing());
     }
 
     private ReplicaFacts facts(GroupId group) {
@@ -99,7 +107,9 @@ final class HostSteps extends LocalHost {
         if (step instanceof Step.MarkDrained mark) {
             return placement.run(mark);
         }
-
+        if (step instanceof Step.MarkGrowing mark) {
+            return placement.run(mark);
+        }
         return CompletableFuture.failedFuture(new InvalidRequestException(host.id() + " cannot run " + step));
     }
 

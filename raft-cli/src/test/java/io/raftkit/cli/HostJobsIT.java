@@ -93,11 +93,11 @@ class HostJobsIT {
 
         server(3).close();
         assertThat(exits(1, "host fill n4" + atClientPorts)).contains("n3 has not answered");
-        exits(0, "host replace n3" + overHttp);
+        assertThat(exits(0, "host replace n3" + overHttp)).contains("only on n3 are not included");
         exits(0, "host replace n3" + atClientPorts);
         exits(0, "host fill n4 --without n3" + atClientPorts);
         start(3, "first");
-        exits(0, "host clean n3" + atClientPorts);
+        exits(0, "host clean n3 --without n3" + atClientPorts);
         assertThat(replicas()).containsExactly(6, 6, 0, 6);
         try (RaftClient client = RaftClient.connect(ClientOptions.DEFAULTS, clients)) {
             HostJob fill = client.hosts().fillHost(NodeId.of("n3"));

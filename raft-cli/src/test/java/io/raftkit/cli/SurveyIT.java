@@ -48,6 +48,8 @@ class SurveyIT extends ThreeHosts {
                     .contains("--without n3");
             succeeds(run("backup", directory.resolve("b" + way), "--all-groups", "--without", "n3"));
         }
+        assertThat(run("status", "--without", "n3").output())
+                .contains("only on n3 are not included", "the weakest, group near, tolerates 0");
         succeeds(run("drain", "n2"));
         server(1).host().node(GroupId.of("near")).orElseThrow().close();
         assertThat(fails(run("group", "remove", "near", "--yes"))).contains("nothing was changed", "--without n3");

@@ -10,15 +10,22 @@ import java.util.List;
  * @param endpoint with its address for other hosts
  * @param zone empty if it names none
  * @param room how many more replicas it takes; 0 if its disk is full
+ * @param growing its marks for {@link Unfinished}
  */
 public record HostFacts(
-        Endpoint endpoint, String zone, boolean isDrained, int room, List<ReplicaFacts> replicas, HostContext context) {
+        Endpoint endpoint,
+        String zone,
+        boolean isDrained,
+        int room,
+        List<ReplicaFacts> replicas,
+        HostContext context,
+        List<Step.MarkGrowing> growing) {
     public HostFacts(Endpoint endpoint, String zone, boolean isDrained, int room, List<ReplicaFacts> replicas) {
-        this(endpoint, zone, isDrained, room, replicas, HostContext.NONE);
+        this(endpoint, zone, isDrained, room, replicas, HostContext.NONE, List.of());
     }
 
     public HostFacts with(HostContext other) {
-        return new HostFacts(endpoint, zone, isDrained, room, replicas, other);
+        return new HostFacts(endpoint, zone, isDrained, room, replicas, other, growing);
     }
 
     /** False before 0.4.0. The statuses of such a host have only the role, the leader and the ids of the members. */

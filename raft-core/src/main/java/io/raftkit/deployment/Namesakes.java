@@ -15,12 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The clusters with one name, and the work that follows both a recovery and a restore of one of them. */
-record Namesakes(GroupId name, List<SurveyedGroup> all) {
+record Namesakes(GroupId name, List<SurveyedGroup> all, Unfinished unfinished) {
     static SortedMap<GroupId, Namesakes> in(Survey survey) {
         SortedMap<GroupId, Namesakes> byName = new TreeMap<>();
+        Unfinished unfinished = new Unfinished(survey);
         survey.groups().stream()
                 .collect(Collectors.groupingBy(SurveyedGroup::name))
-                .forEach((name, clusters) -> byName.put(name, new Namesakes(name, clusters)));
+                .forEach((name, clusters) -> byName.put(name, new Namesakes(name, clusters, unfinished)));
         return byName;
     }
 
@@ -56,8 +57,15 @@ record Namesakes(GroupId name, List<SurveyedGroup> all) {
         plan.block(name, "several clusters have this name, and none supersedes the others: remove all but one");
     }
 
+    /** Like {@link #grow}, on hosts that the planner chooses. */
+    void regrow(SurveyedGroup group, int wanted, Planner planner, Plan plan) {
+        List<Endpoint> further = planner.complete(name, group.configuration().voters(), wanted);
+        grow(group, further, wanted, plan);
+        checkPlacement(ids(group.configuration().voters(), further), wanted, planner, plan);
+    }
+
     /** Sets the replicas aside that the group supersedes, and adds voters. */
-    void grow(SurveyedGroup group, List<Endpoint> further, Plan plan) {
+    void grow(SurveyedGroup group, List<Endpoint> further, int wanted, Plan plan) {
         NodeId leader = group.leader().orElse(null);
         if (current().size() > 1) {
             blockAsAmbiguous(plan);
@@ -69,6 +77,9 @@ record Namesakes(GroupId name, List<SurveyedGroup> all) {
                 Step add = new Step.Add(name, group.cluster(), host);
                 Task task = Task.of(name, "add " + host.id(), leader, add);
                 plan.add(task.withTarget(host.id()));
+            }
+            if (group.configuration().voters().size() + further.size() >= wanted) {
+                unfinished.finish(name, plan);
             }
         }
     }

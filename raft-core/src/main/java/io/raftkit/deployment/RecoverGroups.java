@@ -3,7 +3,6 @@ package io.raftkit.deployment;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Configuration;
-import io.raftkit.model.Endpoint;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
@@ -36,7 +35,8 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
                 lost.stream().filter(id -> survey.hosts().containsKey(id)).toList();
         if (!alive.isEmpty()) {
             throw new InvalidRequestException("these hosts answer, so they are not lost: " + Plan.names(alive)
-                    + ". If one has lost its disk, stop it during the recovery");
+                    + ". If one has lost its disk, stop it during the recovery."
+                    + " To finish an interrupted recovery, run 'raftkit group regrow'");
         }
         List<String> gaps = survey.gaps(lost);
         if (!gaps.isEmpty()) {
@@ -112,21 +112,19 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
                 group.name(),
                 "gives up any write after entry " + new LogId(best.lastTerm(), status.lastIndex()) + " of "
                         + status.id() + ", which only " + Plan.names(gone) + " had");
-        plan.add(Task.of(
+        int voters = Lineage.votersToRegain(status.configuration());
+        Task task = Task.of(
                 group.name(),
-                "recover from " + status.id() + ", to grow to " + Lineage.votersToRegain(status.configuration())
-                        + " voters",
+                "recover from " + status.id() + ", to grow to " + voters + " voters",
                 status.id(),
-                new Step.Recover(group.name(), group.cluster(), gone)));
+                new Step.Recover(group.name(), group.cluster(), gone));
+        plan.add(Unfinished.marked(task, status.id(), new Step.MarkGrowing(group.name(), group.cluster(), voters)));
     }
 
     private static void regrow(SurveyedGroup group, Namesakes named, Planner planner, Plan plan) {
         int wanted = Lineage.formerVoters(group.cluster());
         if (wanted > 0) {
-            List<Endpoint> further =
-                    planner.complete(group.name(), group.configuration().voters(), wanted);
-            named.grow(group, further, plan);
-            named.checkPlacement(Namesakes.ids(group.configuration().voters(), further), wanted, planner, plan);
+            named.regrow(group, wanted, planner, plan);
         }
     }
 

@@ -39,6 +39,7 @@ final class Relocation {
     }
 
     static List<Relocation> all(Survey survey, Plan plan) {
+        new Unfinished(survey).warn(survey, plan);
         List<SurveyedGroup> groups = survey.groups();
         Map<GroupId, List<SurveyedGroup>> byName = groups.stream().collect(Collectors.groupingBy(SurveyedGroup::name));
         return groups.stream()

@@ -1,6 +1,7 @@
 package io.raftkit.deployment;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
@@ -114,12 +115,13 @@ public record RestoreGroups(
         taken(survey).forEach(own::remove);
         Planner planner = new Planner(survey, own).avoid(failed);
         Map<GroupId, Namesakes> existing = Namesakes.in(survey);
+        Unfinished unfinished = new Unfinished(survey);
         if (!survey.silent().isEmpty()) {
             plan.warn("no answer from " + Plan.names(survey.silent().keySet())
                     + ": if one returns with old replicas of these groups, run 'raftkit host clean' for it");
         }
         for (GroupId name : backups.keySet()) {
-            Namesakes named = existing.getOrDefault(name, new Namesakes(name, List.of()));
+            Namesakes named = existing.getOrDefault(name, new Namesakes(name, List.of(), unfinished));
             if (!own.contains(name)) {
                 leaveOut(named, plan);
             } else if (named.current().isEmpty() && !named.all().isEmpty()) {
@@ -168,12 +170,15 @@ public record RestoreGroups(
         List<NodeId> voters = Namesakes.ids(present, further);
         named.checkPlacement(voters, wanted(name), planner, plan);
         if (begun != null) {
-            named.grow(begun, further, plan);
+            named.grow(begun, further, wanted(name), plan);
         } else if (!voters.isEmpty()) {
             NodeId first = voters.get(0);
             String action = "restore on " + Plan.names(voters) + ", without the writes after "
                     + Instant.ofEpochMilli(backup(name).metadata().timestamp());
-            plan.add(Task.of(name, action, hosts -> upload.apply(name, first)).withTarget(first));
+            Task task =
+                    Task.of(name, action, hosts -> upload.apply(name, first)).withTarget(first);
+            ClusterId parent = backup(name).metadata().configuration().clusterId();
+            plan.add(Unfinished.marked(task, first, new Step.MarkGrowing(name, parent, wanted(name))));
         }
     }
 

@@ -30,6 +30,12 @@ public sealed interface Step {
     /** Sets whether this host refuses replicas and leaders, also after a restart. */
     record MarkDrained(boolean isDrained) implements Step {}
 
+    /**
+     * Records on this host, also for a restart, that the successor of a cluster must still grow to so many voters. With
+     * 0, deletes the group's mark.
+     */
+    record MarkGrowing(GroupId group, ClusterId parent, int voters) implements Step {}
+
     /** Takes this host's replica of a superseded cluster out of service, and keeps its data. */
     record SetAside(GroupId group, ClusterId cluster) implements Step {}
 

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * log/                        the shared log
- * drained, moves/             see placement.Marks
+ * drained, moves/, growing/   see placement.Marks
  * groups/host                 the host and its deployment; in the second line, the incarnation of its log
  * groups/NAME.removed         see OwnStores
  * groups/NAME-INCARNATION.first  see FirstMemberFiles

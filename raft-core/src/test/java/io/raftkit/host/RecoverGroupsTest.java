@@ -9,8 +9,10 @@ import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.Job;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.RecoverGroups;
+import io.raftkit.deployment.RegrowGroups;
 import io.raftkit.deployment.Step;
 import io.raftkit.deployment.Survey;
+import io.raftkit.deployment.Unfinished;
 import io.raftkit.fixtures.Text;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
@@ -59,7 +61,7 @@ class RecoverGroupsTest {
     };
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2})
+    @ValueSource(ints = {0, 1, 2, 3, 4})
     void interruptedRecoveryEndsWithTheFormerNumberOfVoters(int steps) {
         start("n1", "n2", "n3", "n4", "n5");
         create("a", "n1", "n2", "n3");
@@ -78,6 +80,29 @@ class RecoverGroupsTest {
         assertThat(hosts.awaitLeader("a").status().configuration().voters()).isEqualTo(ids("n3", "n4", "n5"));
         assertThat(hosts.read("n5", "a")).isEqualTo("x");
         assertThat(cluster("n3", "b")).isEqualTo(ofB);
+    }
+
+    @Test
+    void unfinishedRecoveryShowsAndEndsAfterTheLostHostsHaveReturned() {
+        start("n1", "n2", "n3");
+        create("a", "n1", "n2", "n3");
+        stop("n1", "n2");
+        assertThatThrownBy(() -> recover("n1", "n2")).hasMessageContaining("only 1 of 3");
+        Survey survey = reached.survey().join();
+        assertThat(new Unfinished(survey).problem(survey.groups().get(0)).orElseThrow())
+                .contains("has 1 of 3 voters", "group regrow");
+
+        start("n1", "n2");
+        Job regrow = new Job(reached, new RegrowGroups(List.of()));
+        assertThatThrownBy(() -> recover("n1", "n2")).hasMessageContaining("group regrow");
+        assertThatThrownBy(() -> hosts.result(regrow.run(line -> {}))).hasMessageContaining("host clean");
+        ids("n1", "n2").forEach(host -> hosts.result(new Job(reached, new CleanHost(host)).run(line -> {})));
+        hosts.result(regrow.run(line -> {}));
+
+        assertThat(hosts.awaitLeader("a").status().configuration().voters()).hasSize(3);
+        assertThat(LocalHost.of(hosts.host("n3")).facts().growing())
+                .as("it may shrink now")
+                .isEmpty();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.raftkit.cli.cluster;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.deployment.Survey;
 import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.deployment.Unfinished;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
@@ -20,9 +21,11 @@ public final class Deployment {
     private final Survey survey;
     private final List<SurveyedGroup> groups;
     private final Map<GroupId, List<SurveyedGroup>> byName;
+    private final Unfinished unfinished;
 
     public Deployment(Survey survey) {
         this.survey = survey;
+        this.unfinished = new Unfinished(survey);
         this.groups = survey.groups();
         this.byName = groups.stream().collect(Collectors.groupingBy(SurveyedGroup::name));
     }
@@ -112,8 +115,11 @@ public final class Deployment {
     public Optional<String> note() {
         return survey.silent().isEmpty()
                 ? Optional.empty()
-                : Optional.of("Groups that are only on " + names(survey.silent().keySet())
-                        + " are not included: see 'raftkit status'");
+                : Optional.of(notIncluded(survey.silent().keySet()) + ": see 'raftkit status'");
+    }
+
+    static String notIncluded(Collection<NodeId> hosts) {
+        return "Groups that are only on " + names(hosts) + " are not included";
     }
 
     /** The groups that have this host as a member, while it has no replica of them, or one that has no data yet. */
@@ -156,6 +162,9 @@ public final class Deployment {
             if (survey.hosts().containsKey(member) && !group.replicas().containsKey(member)) {
                 problems.add(member + " is a member, but has no replica: run 'raftkit group repair " + member + "'");
             }
+        }
+        if (group.knownLeader().isPresent()) {
+            unfinished.problem(group).ifPresent(text -> problems.add(group.name() + " " + text));
         }
         if (problems.isEmpty()) {
             return group.knownLeader().isEmpty() ? "it has no leader" : "";

@@ -1,6 +1,7 @@
 package io.raftkit.cli.cluster;
 
 import io.raftkit.deployment.CreateGroups;
+import io.raftkit.deployment.RegrowGroups;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.deployment.Survey;
 import io.raftkit.deployment.SurveyedGroup;
@@ -161,6 +162,27 @@ public final class GroupCommand {
                     "only " + host + " has a replica of group " + group.name() + ": there is none to join");
         }
         return known;
+    }
+
+    @Command(
+            name = "regrow",
+            description = "Adds the voters that groups lack after an interrupted recovery or restore.",
+            footer = {"", "Example: raftkit group regrow --without n4,n5"})
+    int regrow(
+            @Mixin ServerOptions on,
+            @Mixin JobOptions job,
+            @Option(
+                            names = "--keep",
+                            split = ",",
+                            paramLabel = "NAME",
+                            description = "Groups that need no more voters.")
+                    @Nullable
+                    List<GroupId> kept)
+            throws IOException {
+        return job.run(
+                on,
+                new RegrowGroups(kept == null ? List.of() : kept),
+                "no recovered or restored group waits for voters");
     }
 
     @Command(

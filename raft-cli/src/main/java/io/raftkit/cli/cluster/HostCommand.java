@@ -48,7 +48,8 @@ public final class HostCommand {
         return job.run(
                 on,
                 new ReplaceHosts(dead, to == null ? List.of() : to),
-                "all replicas of " + Deployment.names(dead) + " are replaced");
+                "the replicas of " + Deployment.names(dead) + " are replaced in the groups that were found. "
+                        + Deployment.notIncluded(dead) + ": restore any with 'raftkit group restore DIR --missing'");
     }
 
     @Command(

@@ -11,6 +11,7 @@ import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,12 +52,12 @@ final class HostsSummary {
         List<Risk> allRisks = survey.hosts().values().stream()
                 .flatMap(host -> host.context().risks().stream())
                 .toList();
-        WorkingVoters.of(survey).values().stream()
-                .mapToInt(WorkingVoters::toleratedFailures)
-                .min()
-                .ifPresent(least -> {
+        WorkingVoters.of(survey).entrySet().stream()
+                .min(Comparator.comparingInt(each -> each.getValue().toleratedFailures()))
+                .ifPresent(weakest -> {
+                    int least = weakest.getValue().toleratedFailures();
                     document.put("toleratedFailures", least);
-                    hosts.annotate("  (the weakest group " + WorkingVoters.text(least) + ")");
+                    hosts.annotate("  (the weakest, " + weakest.getKey() + ", " + WorkingVoters.text(least) + ")");
                 });
         hosts.annotate(VersionSummary.ofHosts(document.path("hosts")) + RiskSummary.note(allRisks));
         document.set("troubled", json(deployment, troubled));
@@ -74,6 +75,9 @@ final class HostsSummary {
         }
         if (troubled.size() > MAX_GROUPS) {
             options.progress("and " + (troubled.size() - MAX_GROUPS) + " more: see 'raftkit group list --trouble'");
+        }
+        if (!survey.silent().isEmpty() && survey.gaps(lost.ids()).isEmpty()) {
+            options.progress(Deployment.notIncluded(survey.silent().keySet()));
         }
         if (!survey.withoutSteps().isEmpty()) {
             options.progress("Upgrade " + Deployment.names(survey.withoutSteps())

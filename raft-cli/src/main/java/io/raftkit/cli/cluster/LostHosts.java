@@ -18,8 +18,8 @@ public final class LostHosts {
             split = ",",
             paramLabel = "HOST",
             defaultValue = "${env:RAFTKIT_WITHOUT}",
-            description = "Hosts that need not answer. Groups that only they have are not seen."
-                    + " Default: $RAFTKIT_WITHOUT.")
+            description = "Hosts that need not answer. One that answers takes part like any other."
+                    + " Groups that are only on silent hosts are not seen. Default: $RAFTKIT_WITHOUT.")
     private @Nullable List<String> hosts;
 
     public Set<NodeId> ids() throws IOException {

@@ -80,7 +80,7 @@ class DeploymentTextTest {
     @ParameterizedTest
     @CsvSource({
         "io.raftkit.deployment.Survey, hosts silent",
-        "io.raftkit.deployment.HostFacts, endpoint zone isDrained room replicas context",
+        "io.raftkit.deployment.HostFacts, endpoint zone isDrained room replicas context growing",
         "io.raftkit.deployment.HostContext, version risks missing others",
         "io.raftkit.deployment.ReplicaFacts, group incarnation status problem cluster firstMembers lastTerm isSpare",
         "io.raftkit.model.NodeStatus, id role term leader commitIndex lastApplied firstIndex lastIndex",
@@ -101,6 +101,7 @@ class DeploymentTextTest {
                         "(Add (group a cluster 0-0-0-0-1 target n2=h:2))",
                         "(Discard (group a cluster 0-0-0-0-1 incarnation 0-0-0-0-2 members ()))",
                         "(MarkDrained (isDrained true))",
+                        "(MarkGrowing (group a parent 0-0-0-0-1 voters 3))",
                         "(SetAside (group a cluster 0-0-0-0-1))",
                         "(Recover (group a cluster 0-0-0-0-1 lost (n2 n3)))")
                 .map(text -> DeploymentText.step(Bytes.utf8(text)))

@@ -1,8 +1,10 @@
 package io.raftkit.host.placement;
 
+import io.raftkit.deployment.Step;
 import io.raftkit.error.StorageException;
 import io.raftkit.host.placement.Note.Order;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.spi.DurableFiles;
 import java.io.IOException;
@@ -11,21 +13,27 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that outlast a restart: {@code drained}, and {@code moves/NAME.order} for {@link ProvisionalReplicas}. They
- * change one at a time, apart from the loop. A host without a directory has none.
+ * The files that outlast a restart: {@code drained}, {@code growing/NAME.voters}, and {@code moves/NAME.order} for
+ * {@link ProvisionalReplicas}. They change one at a time, apart from the loop. A host without a directory has none.
  */
 final class Marks {
     private static final Logger LOG = LoggerFactory.getLogger(Marks.class);
     private static final String DRAINED = "drained";
     private static final String MOVES = "moves";
     private static final String SUFFIX = ".order";
+    private static final String GROWING = "growing";
+    private static final String GROWING_SUFFIX = ".voters";
 
     private interface Change {
         void apply(Path file) throws IOException;
@@ -33,6 +41,7 @@ final class Marks {
 
     private final Site site;
     private final @Nullable Path root;
+    private final Map<GroupId, Step.MarkGrowing> growing = new ConcurrentSkipListMap<>();
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private volatile boolean isDrained;
 
@@ -45,20 +54,72 @@ final class Marks {
     List<Order> read() {
         List<Order> orders = new ArrayList<>();
         isDrained = root != null && Files.exists(root.resolve(DRAINED));
-        if (root != null && Files.isDirectory(root.resolve(MOVES))) {
-            try (Stream<Path> files = Files.list(root.resolve(MOVES))) {
-                for (Path file : files.filter(each -> each.toString().endsWith(SUFFIX))
-                        .sorted()
-                        .toList()) {
-                    if (Notes.decode(Bytes.wrap(Files.readAllBytes(file))).orElse(null) instanceof Order order) {
-                        orders.add(order);
-                    }
-                }
-            } catch (IOException | UncheckedIOException e) {
-                LOG.warn("{} cannot read its unfinished moves: {}", site.settings(), e.toString());
+        readEach(MOVES, SUFFIX, content -> {
+            if (Notes.decode(content).orElse(null) instanceof Order order) {
+                orders.add(order);
             }
-        }
+        });
+        readEach(GROWING, GROWING_SUFFIX, content -> remember(decode(content)));
         return orders;
+    }
+
+    private void readEach(String directory, String suffix, Consumer<Bytes> reader) {
+        if (root == null || !Files.isDirectory(root.resolve(directory))) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(root.resolve(directory))) {
+            for (Path file : files.filter(each -> each.toString().endsWith(suffix))
+                    .sorted()
+                    .toList()) {
+                try {
+                    reader.accept(Bytes.wrap(Files.readAllBytes(file)));
+                } catch (IllegalArgumentException e) {
+                    LOG.warn("{} ignores the damaged file {}: {}", site.settings(), file, e.getMessage());
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("{} cannot read its unfinished work in {}: {}", site.settings(), directory, e.toString());
+        }
+    }
+
+    private static Step.MarkGrowing decode(Bytes content) {
+        List<String> lines = content.toUtf8().lines().toList();
+        if (lines.size() < 3) {
+            throw new IllegalArgumentException("it is too short");
+        }
+        return new Step.MarkGrowing(
+                GroupId.of(lines.get(0)), new ClusterId(UUID.fromString(lines.get(1))), Integer.parseInt(lines.get(2)));
+    }
+
+    /** From any thread. */
+    List<Step.MarkGrowing> growing() {
+        return List.copyOf(growing.values());
+    }
+
+    /** Takes effect when it is durable. */
+    CompletableFuture<Void> set(Step.MarkGrowing mark) {
+        if (root == null) {
+            remember(mark);
+        }
+        return change(GROWING, directory -> {
+            Path file = directory.resolve(mark.group() + GROWING_SUFFIX);
+            DurableFiles.createDirectories(directory);
+            if (mark.voters() > 0) {
+                DurableFiles.write(
+                        file, Bytes.utf8(mark.group() + "\n" + mark.parent().value() + "\n" + mark.voters() + "\n"));
+            } else {
+                DurableFiles.delete(file);
+            }
+            remember(mark);
+        });
+    }
+
+    private void remember(Step.MarkGrowing mark) {
+        if (mark.voters() > 0) {
+            growing.put(mark.group(), mark);
+        } else {
+            growing.remove(mark.group());
+        }
     }
 
     /** From any thread. */

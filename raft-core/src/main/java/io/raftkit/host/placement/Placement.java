@@ -197,6 +197,14 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         });
     }
 
+    public CompletableFuture<Void> run(Step.MarkGrowing step) {
+        return submit(answer -> marks.set(step));
+    }
+
+    public List<Step.MarkGrowing> growing() {
+        return marks.growing();
+    }
+
     private Replica replica(GroupId group, ClusterId cluster) {
         Replica replica = site.running(group);
         if (!replica.status().configuration().clusterId().equals(cluster)) {

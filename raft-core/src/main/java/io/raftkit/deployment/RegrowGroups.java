@@ -1,0 +1,55 @@
+package io.raftkit.deployment;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * No group is {@link Unfinished}. Begins no cluster, so it gives up no write, and hosts that were lost may answer.
+ *
+ * @param kept the groups that keep their present voters
+ */
+public record RegrowGroups(List<GroupId> kept) implements Goal {
+    @Override
+    public void check(Survey survey) {
+        Set<GroupId> known = Namesakes.in(survey).keySet();
+        for (GroupId name : kept) {
+            if (!known.contains(name)) {
+                throw new InvalidRequestException("there is no group " + name + ": see 'raftkit group list'");
+            }
+        }
+    }
+
+    @Override
+    public Plan plan(Survey survey, List<Task> failed) {
+        Plan plan = new Plan();
+        Planner planner = new Planner(survey).avoid(failed);
+        for (Namesakes named : Namesakes.in(survey).values()) {
+            if (kept.contains(named.name())) {
+                named.unfinished().finish(named.name(), plan);
+            } else {
+                named.current().stream()
+                        .filter(group -> named.unfinished().wanted(group) > 0)
+                        .forEach(group -> regrow(group, named, planner, plan));
+            }
+        }
+        return plan;
+    }
+
+    /** Old replicas may have accepted writes since the recovery, so this job does not set them aside. */
+    private static void regrow(SurveyedGroup group, Namesakes named, Planner planner, Plan plan) {
+        List<NodeId> old = named.all().stream()
+                .filter(group::supersedes)
+                .flatMap(each -> each.replicas().keySet().stream())
+                .toList();
+        if (old.isEmpty()) {
+            named.regrow(group, named.unfinished().wanted(group), planner, plan);
+        } else {
+            plan.block(
+                    group.name(),
+                    "superseded replicas are on " + Plan.names(old) + ": first run 'raftkit host clean' for each host");
+        }
+    }
+}
