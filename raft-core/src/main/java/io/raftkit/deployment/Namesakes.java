@@ -54,7 +54,10 @@ record Namesakes(GroupId name, List<SurveyedGroup> all, Unfinished unfinished) {
     }
 
     void blockAsAmbiguous(Plan plan) {
-        plan.block(name, "several clusters have this name, and none supersedes the others: remove all but one");
+        plan.block(
+                name,
+                "several clusters have this name, and none supersedes the others. "
+                        + SurveyedGroup.adviceForRivals("NAME"));
     }
 
     /** Like {@link #grow}, on hosts that the planner chooses. */
