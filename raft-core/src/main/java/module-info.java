@@ -23,7 +23,6 @@ module io.raftkit.core {
     exports io.raftkit.runtime;
 
     // Not API. Build tools put raft-testkit on the class path, which no qualified export reaches.
-    exports io.raftkit.deployment;
     exports io.raftkit.session;
     exports io.raftkit.codec.v1 to
             com.google.protobuf;
@@ -33,6 +32,10 @@ module io.raftkit.core {
             io.raftkit.snapshot,
             io.raftkit.storage.mapdb,
             io.raftkit.storage.rocksdb;
+    exports io.raftkit.deployment to
+            io.raftkit.cli,
+            io.raftkit.client,
+            io.raftkit.server;
     exports io.raftkit.machines to
             io.raftkit.client;
     exports io.raftkit.runtime.identity to

@@ -328,7 +328,7 @@ class ArchitectureTest {
                 .check(OURS);
     }
 
-    /** The two exceptions use types of the root package, so an internal package for them would close a cycle. */
+    /** The exceptions use types of the root package or of recovery, so an internal package for them would close a cycle. */
     @Test
     void rootPackageAndSpiShowOnlyTheApi() {
         assertThat(OURS.that(API.within().or(SPI.within())))
@@ -336,7 +336,11 @@ class ArchitectureTest {
                 .filteredOn(type -> type.isTopLevelClass() && !isApi(type))
                 .extracting(JavaClass::getName)
                 .as("classes that belong in an internal package")
-                .containsExactlyInAnyOrder("io.raftkit.NamedAccess", "io.raftkit.HostedNodes");
+                .containsExactlyInAnyOrder(
+                        "io.raftkit.NamedAccess",
+                        "io.raftkit.HostedNodes",
+                        "io.raftkit.HostSteps",
+                        "io.raftkit.RecoverySteps");
     }
 
     private static boolean saysInternal(String packageName) throws IOException {

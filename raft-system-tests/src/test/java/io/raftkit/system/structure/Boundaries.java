@@ -45,8 +45,9 @@ public final class Boundaries {
     static final Set<String> RELEASED_LEAKS =
             Set.of("io.raftkit.testkit.files.CrashFileSystem shows io.raftkit.testkit.files.CrashProvider");
 
-    /** The only dependencies against the order of the layers: two types of {@code spi} have their inside in store. */
+    /** Two types of {@code spi} have their inside in store, against the order of the layers. A host shares its syncs. */
     static final Set<String> USES_OF_STORE = Set.of(
+            "io.raftkit.host.FirstMemberFiles uses io.raftkit.store.SharedSync",
             "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.DiskWorker",
             "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.GuardedLog",
             "io.raftkit.spi.BlockingLogStore uses io.raftkit.store.WriteQueue",

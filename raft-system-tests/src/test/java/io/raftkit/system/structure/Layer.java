@@ -82,20 +82,8 @@ record Layer(String packages, List<Layer> mayUse) {
             SNAPSHOT,
             SERVER,
             COORDINATION);
-    static final Layer TESTKIT = layer(
-            "testkit..",
-            DEPLOYMENT,
-            MODEL,
-            ERROR,
-            CONSENSUS,
-            SPI,
-            SESSION,
-            RUNTIME,
-            API,
-            RECOVERY,
-            MEMORY,
-            CODEC,
-            TYPED);
+    static final Layer TESTKIT =
+            layer("testkit..", MODEL, ERROR, CONSENSUS, SPI, SESSION, RUNTIME, API, RECOVERY, MEMORY, CODEC, TYPED);
     static final Layer EXAMPLES = layer(
             "examples..",
             MODEL,
