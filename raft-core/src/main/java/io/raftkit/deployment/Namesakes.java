@@ -27,6 +27,10 @@ record Namesakes(GroupId name, List<SurveyedGroup> all, Unfinished unfinished) {
 
     /** Those that have begun, and that no other supersedes. */
     List<SurveyedGroup> current() {
+        return currentOf(all);
+    }
+
+    static List<SurveyedGroup> currentOf(List<SurveyedGroup> all) {
         return all.stream()
                 .filter(group -> !group.cluster().equals(ClusterId.NONE) && !group.isSupersededAmong(all))
                 .toList();
@@ -54,6 +58,10 @@ record Namesakes(GroupId name, List<SurveyedGroup> all, Unfinished unfinished) {
     }
 
     void blockAsAmbiguous(Plan plan) {
+        blockAsAmbiguous(name, plan);
+    }
+
+    static void blockAsAmbiguous(GroupId name, Plan plan) {
         plan.block(
                 name,
                 "several clusters have this name, and none supersedes the others. "

@@ -53,9 +53,8 @@ final class Relocation {
 
     /** Whether at most one cluster of this name is not superseded. If not, the plan says so. */
     boolean requireNoRival() {
-        Namesakes named = new Namesakes(name(), ofSameName);
-        if (named.current().size() > 1) {
-            named.blockAsAmbiguous(plan);
+        if (Namesakes.currentOf(ofSameName).size() > 1) {
+            Namesakes.blockAsAmbiguous(name(), plan);
             return false;
         }
         return true;
