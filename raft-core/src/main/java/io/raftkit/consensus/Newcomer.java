@@ -375,8 +375,23 @@ final class Newcomer extends Role {
         if (server.log.lastIndex() > 1) {
             server.continueAfterRecovery(server.log.lastIndex());
         }
-        long delay = callers.takeTime() ? 0 : server.random.nextLong(server.electionTimeout());
-        return new Follower(server, null, server.now() + delay);
+        return new Follower(server, null, server.now() + (callers.takeTime() ? 0 : firstElectionDelay(first)));
+    }
+
+    /**
+     * On an overloaded host, as when many groups are created, a timeout lasts many seconds. A random part of it would be
+     * lost, and all of it after a split vote. So the members take turns, and the cluster's id spreads the first turns.
+     */
+    private long firstElectionDelay(Configuration first) {
+        if (server.quietness.timeoutFactor() == 1) {
+            return server.random.nextLong(server.electionTimeout());
+        }
+        long rank = first.members().stream()
+                .filter(member -> member.id().compareTo(server.self) < 0)
+                .count();
+        int turn = Math.floorMod(
+                rank + first.clusterId().value().hashCode(), first.members().size());
+        return server.heartbeatInterval() + turn * server.electionTimeout() / 2;
     }
 
     @Override
