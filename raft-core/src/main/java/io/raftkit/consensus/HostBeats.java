@@ -13,6 +13,11 @@ public interface HostBeats {
     /** Nanoseconds from the last beat of the peer's host until {@code now}; {@link Long#MAX_VALUE} without one. */
     long silence(NodeId peer, long now);
 
+    /** Nanoseconds for a message to the peer's host and back, as of its last beat; 0 if unknown. */
+    default long roundTrip(NodeId peer) {
+        return 0;
+    }
+
     /** The factor for the heartbeat interval: more than 1 while messages between the hosts wait long. */
     default int heartbeatFactor() {
         return 1;

@@ -232,7 +232,7 @@ final class ServiceProbe {
         Duration applyLoop = isQueued.get() ? stallSince(queuedIn) : Duration.ZERO;
         boolean isStateDue = !applyLoop.isZero() || turn - stateCommits.since >= MAX_STATE_TURNS;
         return new Stalls(
-                stallSince(servedIn + 1),
+                stallSince(Math.min(servedIn + 1, turn - turnsToLeader(status))),
                 applyLoop,
                 writes.stall(durableWrite.get()),
                 isStateDue ? stateCommits.stall(availability.stateCommitsEnded()) : Duration.ZERO,
@@ -244,6 +244,17 @@ final class ServiceProbe {
     /** Whether the leader has been known for less than two turns: a stall is then left over from the election. */
     synchronized boolean isLeaderNew() {
         return turn - leaderlessIn <= 1;
+    }
+
+    /** The least time of a read. A quiet follower sends no probes, and beats keep it quiet however old they are. */
+    private long turnsToLeader(NodeStatus status) {
+        NodeId leader = status.leader();
+        long length = turnTime.toNanos() * host.timeoutFactor();
+        if (leader == null || host.roundTrip(leader) < length) {
+            return 0;
+        }
+        boolean isCurrent = host.silence(leader, clock.nanoTime()) < MAX_TURNS * length;
+        return isCurrent ? host.roundTrip(leader) / length : 0;
     }
 
     private void noteServed(NodeStatus status) {

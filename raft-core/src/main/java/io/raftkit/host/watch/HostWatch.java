@@ -255,6 +255,12 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         }
 
         @Override
+        public long roundTrip(NodeId host) {
+            Peer peer = peers.get(host);
+            return peer == null ? 0 : Math.max(0, peer.roundTrip);
+        }
+
+        @Override
         public int heartbeatFactor() {
             return pace.heartbeatFactor();
         }

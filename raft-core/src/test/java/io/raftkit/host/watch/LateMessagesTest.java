@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.consensus.HostMessage;
+import io.raftkit.consensus.QuietMessage;
 import io.raftkit.host.VirtualHosts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
@@ -35,6 +36,29 @@ class LateMessagesTest {
 
         assertThat(cluster.terms(healthy)).isEqualTo(terms);
         assertThat(cluster.leaders(healthy)).isEqualTo(6);
+    }
+
+    /** A queue grows so slowly that no beat is missed. */
+    @Test
+    void aQuietFollowerIsNotReadyWhileTheBeatsOfItsLeaderAreOld() {
+        WatchedHosts cluster = new WatchedHosts(1);
+        RaftNode node = cluster.hosts.node(others(cluster.leaderOf("g0")).get(0), "g0");
+        cluster.pass(20_000);
+        cluster.millisUntil(
+                () -> cluster.sentWithin(100).stream().anyMatch(sent -> sent.message() instanceof QuietMessage.Mark));
+        cluster.pass(100);
+
+        for (int step = 1; step <= 20; step++) {
+            cluster.delayNanos = step * 100_000_000L;
+            cluster.pass(100);
+        }
+        cluster.pass(4_000);
+
+        assertThat(node.gauges().isQuiet()).isTrue();
+        assertThat(node.health().isReady()).isFalse();
+        cluster.delayNanos = 0;
+        cluster.pass(5_000);
+        assertThat(node.health().isReady()).isTrue();
     }
 
     /** The follower goes on hearing heartbeats, so only its probes show that it is cut off. */

@@ -217,7 +217,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
     @Override
     public void received(NodeId from, Envelope envelope) {
         if (envelope.message() instanceof HostMessage) {
-            running.forEach(node -> node.group().oracles().hostWasHeard(from));
+            running.forEach(node -> node.group().hostWasHeard(from));
         } else {
             host.replicas()
                     .of(envelope.group())

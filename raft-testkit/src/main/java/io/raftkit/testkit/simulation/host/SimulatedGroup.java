@@ -12,6 +12,7 @@ import io.raftkit.testkit.simulation.observation.NodeView;
 import io.raftkit.testkit.simulation.observation.Observers;
 import io.raftkit.testkit.simulation.observation.PrefixHashes;
 import io.raftkit.testkit.simulation.observation.Trace;
+import io.raftkit.testkit.simulation.observation.Violation;
 import io.raftkit.testkit.simulation.oracle.Oracles;
 import io.raftkit.testkit.simulation.oracle.Reporter;
 import io.raftkit.testkit.simulation.run.ClientHistory;
@@ -143,6 +144,15 @@ public final class SimulatedGroup {
     void sent(NodeView node, NodeId to, Message message) {
         lastMessageAt = deployment.time().now();
         observers.sent(node, to, message);
+    }
+
+    /** A message of a host has arrived. A violation that this reveals is reported with the trace of this group. */
+    void hostWasHeard(NodeId host) {
+        try {
+            oracles.hostWasHeard(host);
+        } catch (Violation found) {
+            observers.report(found);
+        }
     }
 
     /** Whether the nodes have sent nothing for an election timeout, in which they would send several heartbeats. */
