@@ -19,12 +19,9 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.HardState;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Member;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -94,35 +91,6 @@ class NewcomerTest {
         assertThat(server.receives(N3, proposal("n3"))).contains(firstWrite(3));
         assertThat(server.status().role()).isEqualTo(ServerRole.FOLLOWER);
         assertThat(server.status().configuration()).isEqualTo(configuration(3));
-    }
-
-    @Test
-    void onAnOverloadedHostTheFirstElectionsBeginAtOnceOrHalfATimeoutApart() {
-        HostBeats overloaded = new HostBeats() {
-            @Override
-            public long silence(NodeId peer, long now) {
-                return 0;
-            }
-
-            @Override
-            public int timeoutFactor() {
-                return 10;
-            }
-        };
-        Set<Long> delays = new TreeSet<>();
-        for (int group = 0; group < 20; group++) {
-            Configuration first =
-                    Configuration.bootstrap(List.of(Given.member("n1"), memberAs("g" + group), Given.member("n3")));
-            TestCore server =
-                    TestCore.of(3).log().hosted(overloaded).randomValue(RANDOM).start();
-            server.receives(N3, introduction("n3"));
-            server.receives(N2, from("g" + group, first.clusterId(), 0, 0));
-            server.receives(N3, from("n3", first.clusterId(), 0, 0));
-            server.persistsEverything();
-            delays.add(server.millisUntilDeadline());
-        }
-
-        assertThat(delays).containsExactly(100L, 5_100L, 10_100L);
     }
 
     @Test
@@ -295,7 +263,7 @@ class NewcomerTest {
     }
 
     /** A message of n2's present incarnation or of its former one, which has the nonce 20, or of n3. */
-    private static Message from(String sender, ClusterId proposed, long nonce, long echo) {
+    static Message from(String sender, ClusterId proposed, long nonce, long echo) {
         return new Message.Introduce(incarnation(sender), proposed, nonce, echo, endpoints(3));
     }
 
