@@ -1,7 +1,6 @@
 package io.raftkit.consensus;
 
 import static io.raftkit.consensus.Given.incarnation;
-import static io.raftkit.consensus.NewcomerTest.from;
 import static io.raftkit.consensus.TestCore.N2;
 import static io.raftkit.consensus.TestCore.N3;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -34,9 +33,9 @@ class FirstElectionTest {
             Configuration first = Configuration.bootstrap(
                     List.of(Given.member("n1"), Given.member("n2").with(incarnation("g" + group)), Given.member("n3")));
             TestCore server = TestCore.of(3).log().hosted(overloaded).start();
-            server.receives(N3, from("n3", ClusterId.NONE, 0, 0));
-            server.receives(N2, from("g" + group, first.clusterId(), 0, 0));
-            server.receives(N3, from("n3", first.clusterId(), 0, 0));
+            server.receives(N3, NewcomerTest.from("n3", ClusterId.NONE, 0, 0));
+            server.receives(N2, NewcomerTest.from("g" + group, first.clusterId(), 0, 0));
+            server.receives(N3, NewcomerTest.from("n3", first.clusterId(), 0, 0));
             server.persistsEverything();
             delays.add(server.millisUntilDeadline());
         }
