@@ -367,17 +367,26 @@ public abstract class TransportContract extends RunnerCheck {
         exchange.awaitAnyDelivery(CONNECTS, one, two);
         List<CompletableFuture<Void>> sending = new ArrayList<>();
         for (int thread = 0; thread < 4; thread++) {
-            sending.add(CompletableFuture.runAsync(() -> {
-                for (int i = 0; i < 300; i++) {
-                    one.send(two.id(), exchange.nextMessage());
-                    one.send(three.id(), exchange.nextMessage());
-                    three.send(two.id(), exchange.nextMessage());
-                }
-            }));
+            sending.add(CompletableFuture.runAsync(
+                    () -> {
+                        for (int i = 0; i < 300; i++) {
+                            one.send(two.id(), exchange.nextMessage());
+                            one.send(three.id(), exchange.nextMessage());
+                            three.send(two.id(), exchange.nextMessage());
+                        }
+                    },
+                    TransportContract::onOwnThread));
         }
         sending.forEach(each -> exchange.awaitReturn(each, "sending from 4 threads"));
         exchange.awaitAnyDelivery(THREADS, one, two);
         exchange.awaitAnyDelivery(THREADS, three, two);
+    }
+
+    /** The common pool may have a single thread, which other tests use too. */
+    private static void onOwnThread(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        thread.start();
     }
 
     @Test

@@ -23,7 +23,6 @@ class JobsSimulationTest {
         long seeds = Long.getLong("raftkit.hostSeeds", SEEDS);
 
         Map<JobsRun.Event, Long> events = LongStream.range(from, from + seeds)
-                .parallel()
                 .boxed()
                 .flatMap(seed -> prepare(seed).run().stream())
                 .collect(Collectors.groupingBy(event -> event, TreeMap::new, Collectors.counting()));
