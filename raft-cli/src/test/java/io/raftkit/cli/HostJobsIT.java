@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkit.client.ClientOptions;
 import io.raftkit.client.HostJob;
 import io.raftkit.client.RaftClient;
+import io.raftkit.client.RemoteHosts;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.RaftServer;
 import io.raftkit.testkit.contract.LoopbackPorts;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -78,6 +81,36 @@ class HostJobsIT {
         return servers.values().stream()
                 .map(server -> server.host().stored().size())
                 .toList();
+    }
+
+    @Test
+    void aProgramReplacesCleansDrainsAndRecovers() {
+        IntStream.rangeClosed(1, 4).forEach(number -> start(number, "first"));
+        exits(0, "group create two --members n1,n3" + atClientPorts);
+        exits(0, "group create three --members n1,n2,n3" + atClientPorts);
+        NodeId third = NodeId.of("n3");
+        GroupId three = GroupId.of("three");
+        exits(0, "group create two --replicas 2" + atClientPorts); // waits until it serves
+        exits(0, "group create three --replicas 3" + atClientPorts);
+
+        server(3).close();
+        run(hosts -> hosts.recoverGroups(List.of(third)));
+        run(hosts -> hosts.replaceHosts(List.of(third), List.of()));
+        start(3, "first");
+        assertThat(server(3).host().stored()).hasSize(2);
+        run(hosts -> hosts.cleanHost(third));
+        assertThat(server(3).host().stored()).isEmpty();
+        assertThat(directory.resolve("first3").resolve("set-aside")).isNotEmptyDirectory();
+
+        run(hosts -> hosts.drainHost(NodeId.of("n4"), List.of(third)));
+        assertThat(server(4).host().stored()).isEmpty();
+        assertThat(server(3).host().stored()).contains(three);
+    }
+
+    private void run(Function<RemoteHosts, HostJob> job) {
+        try (RaftClient client = RaftClient.connect(ClientOptions.DEFAULTS, clients)) {
+            job.apply(client.hosts()).run(line -> {}).join();
+        }
     }
 
     @Test
