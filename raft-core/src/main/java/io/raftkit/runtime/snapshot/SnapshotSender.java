@@ -22,13 +22,13 @@ import jakarta.inject.Inject;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
@@ -420,7 +420,7 @@ public final class SnapshotSender {
 
         private final Snapshot snapshot;
         private final Throughput throughput;
-        private final Deque<Message.FetchSnapshot> requests = new ArrayDeque<>();
+        private final NavigableMap<Long, Message.FetchSnapshot> requests = new TreeMap<>();
         private @Nullable InputStream source;
         private long position;
         private long lastRequestAt;
@@ -431,20 +431,18 @@ public final class SnapshotSender {
             this.lastRequestAt = now;
         }
 
-        /** Adds a request. One that does not follow the last replaces all: the requester has started again there. */
+        /** Adds a request. Requests may be repeated or arrive out of order, so they are kept by offset. */
         void add(Message.FetchSnapshot request, long now) {
             lastRequestAt = now;
-            if (!requests.isEmpty() && request.offset() <= requests.getLast().offset()) {
-                requests.clear();
-            }
-            if (requests.size() < MAX_REQUESTS) {
-                requests.add(request);
+            requests.put(request.offset(), request);
+            if (requests.size() > MAX_REQUESTS) {
+                requests.pollLastEntry();
             }
         }
 
-        /** Reads the piece for the oldest request. */
+        /** Reads the requested piece with the lowest offset, which the requester needs first. */
         SnapshotChunk read(int maxBytes) throws IOException {
-            Message.FetchSnapshot request = requests.remove();
+            Message.FetchSnapshot request = requests.pollFirstEntry().getValue();
             InputStream from = source;
             if (from == null || request.offset() != position) {
                 close();
