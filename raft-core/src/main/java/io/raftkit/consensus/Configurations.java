@@ -60,8 +60,21 @@ final class Configurations {
 
     /** Whether this incarnation is a member or has been one, as far as this server remembers. */
     boolean haveNamed(Incarnation incarnation) {
-        return former.contains(incarnation)
-                || history.stream().flatMap(Configurations::incarnations).anyMatch(incarnation::equals);
+        return former.contains(incarnation) || firstNaming(incarnation) > 0;
+    }
+
+    /** The index of the first configuration here that has this incarnation as a member; 0 if none has. */
+    long firstNaming(Incarnation incarnation) {
+        return history.stream()
+                .filter(at -> incarnations(at).anyMatch(incarnation::equals))
+                .mapToLong(At::index)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** The index of the oldest configuration that compaction has left. */
+    long firstIndex() {
+        return history.getFirst().index();
     }
 
     private static Stream<Incarnation> incarnations(At at) {

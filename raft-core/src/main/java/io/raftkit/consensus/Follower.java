@@ -24,6 +24,9 @@ final class Follower extends Role {
     /** Heartbeat intervals to wait for the result after granting a pre-vote. */
     private static final int HEARTBEATS_TO_WIN = 2;
 
+    /** Election timeouts without a completed write after which the leader is told. */
+    private static final int TIMEOUTS_UNTIL_HUNG = 5;
+
     private @Nullable NodeId leader;
     private long lastContact;
     private long deadline;
@@ -331,13 +334,24 @@ final class Follower extends Role {
         long durable = server.durableIndex();
         if (match.index() <= durable || request.entries().isEmpty()) {
             LogId known = match.index() <= durable ? match : server.log.at(durable);
-            server.outbox.send(leader, accepted(request, known));
+            server.outbox.send(leader, withDiskStall(accepted(request, known)));
         } else {
             server.outbox.sendWhenDurable(leader, accepted(request, match));
         }
     }
 
-    private Message accepted(Message.AppendEntries request, LogId match) {
+    /**
+     * Reports a disk that makes no progress. The leader cannot see that from {@code matchIndex}, which also rests during
+     * a long download, and which snapshots advance although the log hangs. Responses that wait for the term stay equal,
+     * so that the outbox keeps only one.
+     */
+    private Message withDiskStall(Message.AppendEntriesResponse response) {
+        long nanos = server.outbox.timeWithoutProgress();
+        boolean isReported = nanos > TIMEOUTS_UNTIL_HUNG * server.electionTimeout() && server.outbox.isTermDurable();
+        return isReported ? response.afterDisk(nanos / Outbox.NANOS_PER_MICRO) : response;
+    }
+
+    private Message.AppendEntriesResponse accepted(Message.AppendEntries request, LogId match) {
         long previous = request.previous().index();
         return new Message.AppendEntriesResponse(
                 server.currentTerm(),

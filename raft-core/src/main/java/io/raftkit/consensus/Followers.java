@@ -129,6 +129,19 @@ final class Followers {
         return isAlive(id) && (follower == null || !follower.isDisconnected);
     }
 
+    /** The last contact, or the first report of a hung disk: answers to heartbeats alone commit nothing. */
+    long lastWorking(NodeId id) {
+        Progress follower = progress.get(id);
+        return follower == null || id.equals(server.self)
+                ? server.now()
+                : Math.min(lastContact(id), follower.diskHungSince());
+    }
+
+    /** Whether the follower is reachable and stores entries. */
+    boolean isWorking(NodeId id) {
+        return isReachable(id) && server.now() - lastWorking(id) < server.electionTimeout();
+    }
+
     /** The reachable followers other than the leader itself. */
     List<NodeId> reachablePeers() {
         return progress.keySet().stream()
@@ -270,6 +283,8 @@ final class Followers {
         if (response.success()) {
             follower.understands(response.levels());
             follower.isBehind = response.isBehind();
+            boolean isHung = response.diskMicros() >= server.electionTimeout() / Outbox.NANOS_PER_MICRO;
+            follower.diskReported(isHung, server.now());
             matched(follower, response.match());
         } else if (follower.isCurrentRefusal(response.previousIndex())) {
             // Leader and follower both skip a whole term at a time: each conflicting term costs one probe (§5.3, end).

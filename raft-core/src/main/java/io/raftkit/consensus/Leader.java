@@ -77,7 +77,8 @@ final class Leader extends Role {
                 server.now() - followers.lastContact(id),
                 follower.hasResponded,
                 follower.levels(),
-                follower.isQuiet)));
+                follower.isQuiet,
+                follower.isDiskHung() ? server.now() - followers.lastWorking(id) : 0)));
         return all;
     }
 
@@ -433,9 +434,12 @@ final class Leader extends Role {
         return this;
     }
 
+    /** A follower may forward this leader's own old request. A refusal of it would arrive here as the next request. */
     @Override
     public Role onJoin(Message.Join message) {
-        membership.join(message);
+        if (!message.applicant().id().equals(server.self)) {
+            membership.join(message);
+        }
         return this;
     }
 
@@ -444,7 +448,7 @@ final class Leader extends Role {
         NodeId from = server.sender();
         membership.introduced(from, message.incarnation(), message.nonce());
         if (LeaderSearch.isSearch(message)) {
-            membership.reportRemoval(from);
+            membership.reportRemoval(from, message.incarnation());
         }
         return this;
     }

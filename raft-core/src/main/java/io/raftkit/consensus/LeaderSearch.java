@@ -1,27 +1,48 @@
 package io.raftkit.consensus;
 
+import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
+import io.raftkit.model.Member;
+import io.raftkit.model.Suffrage;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a leader that does not contact this server. This server asks the members that it knows for their configuration,
- * and contacts the others in it. Two kinds of servers need that:
+ * and contacts the others in it. Three kinds of servers need that:
  *
  * <ul>
  *   <li>One that has moved, while the leader has joined in its absence. Neither of the two knows the other's address;
  *       the connection tells the leader where this server is.
  *   <li>A learner or observer that has missed its removal. It asks for no pre-votes, so only the leader's answer to
  *       this search tells it.
+ *   <li>One that must join again: the entry that added it was lost with its leader, or it was removed and is set to
+ *       rejoin. It keeps its log and incarnation, as if an administrator had added it, so it forgets no vote.
  * </ul>
+ *
+ * <p>A follower's configuration cannot tell a lost join from a removal, because it may be out of date. The index in the
+ * leader's {@link Message.Removed} can. For a server that entry 20 has added, a removal has an index above 20. An index
+ * up to 20 shows that the cluster has never committed that entry.
  */
 final class LeaderSearch {
     /** Most elections are over by then. */
     private static final int TIMEOUTS_PER_SEARCH = 5;
 
+    private final Server server;
+
+    /** The servers that the user has listed, including this one. */
+    private final List<Endpoint> listed;
+
+    private final @Nullable Suffrage joinAs;
+
+    boolean rejoinsAfterRemoval;
+
     private int timeouts;
+    private boolean isSearching;
 
     /** The index of the newest configuration that a member has reported in this search. */
     private long newestIndex;
@@ -30,34 +51,93 @@ final class LeaderSearch {
     private @Nullable Configuration admitting;
 
     private long admittingIndex;
-    private Message.@Nullable Join request;
 
-    /** Notes the members to ask while the log is still empty, and the request to join if there was one. */
-    void admitted(Configuration by, long index, Message.@Nullable Join joining) {
+    /** Whether the leader has shown in this search that the join was lost. */
+    private boolean isJoinLost;
+
+    /** Whether it did in the search before. Older evidence does not count: a join and a removal may have followed. */
+    private boolean repeatsJoin;
+
+    private boolean hasAskedAgain;
+
+    LeaderSearch(Server server, RecoveredState state) {
+        this.server = server;
+        this.listed = state.members();
+        this.joinAs = state.joinAs();
+    }
+
+    /** Notes the members to ask while the log is still empty. */
+    void admitted(Configuration by, long index) {
         admitting = by;
         admittingIndex = index;
-        request = joining;
+    }
+
+    /** The index of the configuration that has admitted this server; earlier ones in its log are historical. */
+    long admittingIndex() {
+        return admittingIndex;
+    }
+
+    /** Called for each new configuration in the log. A repeated join may get a lower index than the lost one. */
+    void configured() {
+        if (hasAskedAgain && server.configuration().names(server.self, server.incarnation)) {
+            admittingIndex = Math.min(admittingIndex, server.configurationIndex());
+        }
     }
 
     /** Called when the server hears from a leader. */
     void end() {
         timeouts = 0;
+        isSearching = false;
+        isJoinLost = false;
     }
 
-    private Configuration known(Server server) {
+    private Configuration known() {
         return admitting != null && server.configurationIndex() == 0 ? admitting : server.configuration();
     }
 
     /** Called whenever the server has not heard from a leader for an election timeout. */
-    void timedOut(Server server) {
-        if (++timeouts % TIMEOUTS_PER_SEARCH == 0 && isNeeded(server)) {
+    void timedOut() {
+        repeatsJoin = isJoinLost;
+        isJoinLost = false;
+        boolean isDue = ++timeouts % TIMEOUTS_PER_SEARCH == 0 || repeatsJoin || rejoinsAfterRemoval;
+        if (isDue && isNeeded()) {
+            isSearching = true;
             newestIndex = 0;
-            introduce(server, known(server).endpoints());
+            introduce(Stream.concat(known().endpoints().stream(), mayJoinAgain() ? listed.stream() : Stream.empty()));
         }
     }
 
-    private static boolean isNeeded(Server server) {
-        return !server.unrecordedAddress().isEmpty() || (!server.isVoter() && !server.knowsItsRemoval());
+    private boolean isNeeded() {
+        return !server.unrecordedAddress().isEmpty() || (server.knowsItsRemoval() ? mayJoinAgain() : !server.isVoter());
+    }
+
+    private boolean mayJoinAgain() {
+        return rejoinsAfterRemoval || unconfirmedJoinIndex() > 0;
+    }
+
+    /**
+     * The index of the entry that has added this server on its own request, or a lower bound of it. 0 if that entry is
+     * known to be committed, or if compaction may have removed it.
+     */
+    private long unconfirmedJoinIndex() {
+        if (joinAs == null || listed.size() == 1 || server.isVoter() || server.mayCampaign()) {
+            return 0;
+        }
+        long logged = server.configurations.firstNaming(server.incarnation);
+        if (logged > 0) {
+            return logged > server.commitIndex() ? logged : 0;
+        }
+        return Math.max(admittingIndex, server.log.base().index() == 0 ? server.log.lastIndex() : 0);
+    }
+
+    /** Handles the report that this server is not a member. See {@link Membership#reportRemoval}. */
+    void excluded(long sinceIndex) {
+        boolean isSecondReport = isJoinLost && sinceIndex <= newestIndex;
+        isJoinLost = isSecondReport || (isSearching && sinceIndex <= unconfirmedJoinIndex());
+        if (!isJoinLost) {
+            repeatsJoin = false;
+            server.removed(sinceIndex);
+        }
     }
 
     /**
@@ -68,40 +148,51 @@ final class LeaderSearch {
         return message.nonce() == 0;
     }
 
-    /** Contacts the servers in a member's answer that are new to this one. The configuration in force stays. */
-    void answered(Server server, Message.IntroduceResponse response) {
-        boolean isSearching = timeouts >= TIMEOUTS_PER_SEARCH && isNeeded(server);
-        if (!isSearching || !known(server).concerns(server.sender()) || response.index() < newestIndex) {
+    /** Asks the member to add this server if that is due, and contacts the servers in its answer that are new. */
+    void answered(Message.IntroduceResponse response) {
+        if (!isSearching || !isNeeded() || response.index() < newestIndex) {
+            return;
+        }
+        if (!response.configuration().concerns(server.self) && asksToJoin()) {
+            hasAskedAgain = true;
+            server.outbox.send(server.sender(), request(listed, false));
+        }
+        if (!known().concerns(server.sender())) {
             return;
         }
         newestIndex = response.index();
-        joinAgainIfLost(server, response);
         List<Endpoint> unknown = response.configuration().endpoints().stream()
-                .filter(member -> !known(server).concerns(member.id()))
+                .filter(member -> !known().concerns(member.id()))
                 .toList();
         if (!unknown.isEmpty()) {
             server.outbox.add(new Effect.Discovered(unknown));
-            introduce(server, unknown);
+            introduce(unknown.stream());
         }
     }
 
-    /**
-     * The entry that has admitted this server may be lost with its leader. Only on a host, whose leaders refuse a
-     * replica that was removed: this server cannot tell the two cases apart.
-     */
-    private void joinAgainIfLost(Server server, Message.IntroduceResponse response) {
-        boolean isLost = server.commitIndex() < admittingIndex
-                && !response.configuration().concerns(server.self);
-        if (isLost && request != null && server.quietness.hasHost()) {
-            server.outbox.send(server.sender(), request);
-        }
+    /** A replica on a host asks without evidence, because its leader refuses one that was removed. */
+    private boolean asksToJoin() {
+        boolean leaderDecides =
+                server.quietness.hasHost() && server.commitIndex() < admittingIndex && !server.knowsItsRemoval();
+        return mayJoinAgain() && (rejoinsAfterRemoval || repeatsJoin || leaderDecides);
+    }
+
+    /** This server's request to join, with its address among {@code members}. The runtime adds the proof. */
+    Message.Join request(List<Endpoint> members, boolean returns) {
+        Endpoint self = members.stream()
+                .filter(member -> member.id().equals(server.self))
+                .findFirst()
+                .orElseThrow();
+        Member applicant = Member.joining(self, Objects.requireNonNullElse(joinAs, Suffrage.LEARNER));
+        return new Message.Join(
+                applicant.with(server.incarnation), server.levels.supported(), Bytes.EMPTY, "", returns);
     }
 
     /** Every version answers this with its configuration. It proposes no cluster, so none can begin because of it. */
-    private static void introduce(Server server, List<Endpoint> members) {
+    private void introduce(Stream<Endpoint> members) {
         Message question = new Message.Introduce(server.incarnation, ClusterId.NONE, 0, 0, List.of());
-        members.stream()
-                .map(Endpoint::id)
+        members.map(Endpoint::id)
+                .distinct()
                 .filter(id -> !id.equals(server.self))
                 .forEach(id -> server.outbox.send(id, question));
     }

@@ -425,9 +425,16 @@ final class Membership {
     /**
      * Tells a server that searches for the leader if it was removed. A follower or a deposed leader must not do that:
      * it may not know yet that the server was added.
+     *
+     * <p>If this leader remembers no such member, it first reports how far back it remembers. A server that was added
+     * after that learns that its join was lost, and ignores the second report.
      */
-    void reportRemoval(NodeId searching) {
+    void reportRemoval(NodeId searching, Incarnation incarnation) {
         if (isReady() && server.quorum().holds(followers::isAlive) && server.isRemoved(searching)) {
+            long oldest = server.configurations.firstIndex();
+            if (oldest < server.configurationIndex() && !server.hasBeenMember(incarnation)) {
+                server.outbox.send(searching, new Message.Removed(oldest));
+            }
             server.outbox.send(searching, new Message.Removed(server.configurationIndex()));
         }
     }

@@ -154,7 +154,8 @@ public sealed interface Message
      * @param levels the levels that the follower supports, if they are higher than those in use; else none
      * @param wantsSessions whether a client of the follower needs sessions, which the cluster does not use yet
      * @param isBehind whether the follower's state machine is far behind its log, so that it should not lead
-     * @param diskMicros how long the response has waited for the follower's disk, in microseconds, for metrics
+     * @param diskMicros how long the response has waited for the follower's disk, in microseconds. In one that
+     *     has not waited: how long the disk has completed no pending write, if that exceeds five election timeouts
      */
     record AppendEntriesResponse(
             long term,
@@ -476,7 +477,7 @@ public sealed interface Message
     /**
      * Tells a server that it was removed from the cluster and must not start elections (diss. 4.2.3).
      *
-     * @param configurationIndex the committed entry that has removed the server
+     * @param configurationIndex a committed configuration since which the server is not a member
      */
     record Removed(long configurationIndex) implements Message {
         @Override

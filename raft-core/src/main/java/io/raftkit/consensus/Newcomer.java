@@ -1,6 +1,5 @@
 package io.raftkit.consensus;
 
-import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
@@ -8,7 +7,6 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
-import io.raftkit.model.Suffrage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -134,21 +132,8 @@ final class Newcomer extends Role {
      * must not add it: one that arrives late would make it a member again after its removal.
      */
     private static Message.@Nullable Join request(Server server, RecoveredState state) {
-        Suffrage suffrage = state.joinAs();
         boolean waits = state.members().size() == 1;
-        return suffrage == null ? null : request(server, self(server, state.members(), suffrage), waits);
-    }
-
-    private static Message.Join request(Server server, Member self, boolean returns) {
-        return new Message.Join(self, server.levels.supported(), Bytes.EMPTY, "", returns);
-    }
-
-    private static Member self(Server server, List<Endpoint> members, Suffrage suffrage) {
-        Endpoint self = members.stream()
-                .filter(member -> member.id().equals(server.self))
-                .findFirst()
-                .orElseThrow();
-        return new Member(self.id(), self.address(), server.incarnation, suffrage, 0);
+        return state.joinAs() == null ? null : server.search.request(state.members(), waits);
     }
 
     @Override
@@ -165,7 +150,8 @@ final class Newcomer extends Role {
     Role onDeadline() {
         introduceAt = server.now() + nextPause();
         introduceToAll();
-        if (hasLostData && request == null && introductions++ % INTRODUCTIONS_PER_REQUEST == 0) {
+        boolean rejoins = server.search.rejoinsAfterRemoval && !foreign.equals(ClusterId.NONE);
+        if ((hasLostData || rejoins) && request == null && introductions++ % INTRODUCTIONS_PER_REQUEST == 0) {
             askToReturn();
         }
         return bootstrapIfAllAgree();
@@ -185,9 +171,8 @@ final class Newcomer extends Role {
     private void askToReturn() {
         List<NodeId> others = others();
         if (!others.isEmpty()) {
-            Member self = self(server, members, Suffrage.LEARNER);
             int next = introductions / INTRODUCTIONS_PER_REQUEST % others.size();
-            server.outbox.send(others.get(next), request(server, self, true));
+            server.outbox.send(others.get(next), server.search.request(members, !server.search.rejoinsAfterRemoval));
         }
     }
 
@@ -446,7 +431,7 @@ final class Newcomer extends Role {
      * member to elect a leader, and this incarnation has not voted yet.
      */
     private Role admitted(Configuration configuration, long index) {
-        server.admitted(configuration, index, request);
+        server.admitted(configuration, index);
         return new Follower(server, null, server.electionDeadline());
     }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * and forwarded requests of clients have no term and are never held.
  */
 final class Outbox {
-    private static final long NANOS_PER_MICRO = 1000;
+    static final long NANOS_PER_MICRO = 1000;
 
     /** A message that waits for a write since {@code at}. */
     private record Held(long sequence, Effect.Send send, long at) {}
@@ -48,6 +48,7 @@ final class Outbox {
     private long durableSequence;
     private long durableIndex;
     private long now;
+    private long lastWrittenAt = Long.MIN_VALUE;
 
     Outbox(NodeId self, long durableIndex, long now) {
         this.self = self;
@@ -62,6 +63,11 @@ final class Outbox {
     /** Nanoseconds since the oldest pending write began; 0 if none is pending. */
     long oldestWriteWaits() {
         return writes.isEmpty() ? 0 : now - writes.getFirst().at();
+    }
+
+    /** Nanoseconds for which writes have been pending and none has completed. A backlog alone does not raise this. */
+    long timeWithoutProgress() {
+        return writes.isEmpty() ? 0 : now - Math.max(writes.getFirst().at(), lastWrittenAt);
     }
 
     boolean hasPendingWrites() {
@@ -164,6 +170,7 @@ final class Outbox {
         durableSequence = Math.max(durableSequence, upTo);
         while (!writes.isEmpty() && writes.getFirst().sequence() <= durableSequence) {
             durableIndex = Math.max(durableIndex, writes.removeFirst().lastIndex());
+            lastWrittenAt = now;
         }
         releaseFrom(untilTermIsDurable);
         releaseFrom(untilWritten);

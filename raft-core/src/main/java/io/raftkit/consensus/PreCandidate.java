@@ -40,7 +40,7 @@ final class PreCandidate extends Role {
     }
 
     private static Role ask(Server server, boolean mayCampaign, boolean isAfterDisconnect) {
-        server.search.timedOut(server);
+        server.search.timedOut();
         if (!mayCampaign) {
             return new Follower(server, null, server.electionDeadline());
         }

@@ -45,6 +45,9 @@ final class Progress {
     /** When {@code matchIndex} last advanced, or entries were sent while none were in flight. */
     private long lastProgress;
 
+    /** Since when all acknowledgements have reported a disk without progress; the maximum if the last one did not. */
+    private long diskHungSince = Long.MAX_VALUE;
+
     /** The last round of heartbeats that the follower has answered. */
     private long round;
 
@@ -125,6 +128,19 @@ final class Progress {
         if (state == State.SNAPSHOT) {
             lastSnapshotContact = now;
         }
+    }
+
+    /** Notes what an acknowledgement says about the follower's disk. */
+    void diskReported(boolean isHung, long now) {
+        diskHungSince = isHung ? Math.min(diskHungSince, now) : Long.MAX_VALUE;
+    }
+
+    boolean isDiskHung() {
+        return diskHungSince != Long.MAX_VALUE;
+    }
+
+    long diskHungSince() {
+        return diskHungSince;
     }
 
     /** Whether the follower was receiving a snapshot at most so many nanoseconds before its last response. */

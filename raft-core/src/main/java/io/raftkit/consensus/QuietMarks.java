@@ -95,6 +95,7 @@ final class QuietMarks {
         follower.heard(answer.round(), server.now());
         follower.understands(answer.levels());
         follower.isBehind = false;
+        follower.diskReported(false, server.now());
         follower.isQuiet = true;
         followers.matched(follower, server.log.last());
         return true;

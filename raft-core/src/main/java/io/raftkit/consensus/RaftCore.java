@@ -41,9 +41,16 @@ public final class RaftCore {
      * @param hasResponded whether it has responded to this leader
      * @param levels those that it supports, if it has reported higher ones than the cluster uses
      * @param isQuiet whether it has acknowledged a quiet mark
+     * @param hungNanos nanoseconds for which it has reported that its disk completes no write; otherwise 0
      */
     public record Replica(
-            NodeId id, long matchIndex, long silentNanos, boolean hasResponded, Levels levels, boolean isQuiet) {}
+            NodeId id,
+            long matchIndex,
+            long silentNanos,
+            boolean hasResponded,
+            Levels levels,
+            boolean isQuiet,
+            long hungNanos) {}
 
     private final Server server;
     private Role role;
@@ -312,6 +319,11 @@ public final class RaftCore {
         return server.outbox.hasPendingWrites();
     }
 
+    /** The index of the last entry, in the log or in a snapshot. */
+    public long lastIndex() {
+        return server.log.lastIndex();
+    }
+
     /** The term of the last entry, in the log or in a snapshot. */
     public long lastTerm() {
         return server.log.last().term();
@@ -338,6 +350,11 @@ public final class RaftCore {
     /** Sets how this server replaces and removes silent members while it leads. Before any step. */
     public void use(MemberPolicy policy) {
         server.memberPolicy = policy;
+    }
+
+    /** Lets this server ask to join again whenever it was removed. Before any step. */
+    public void rejoinAfterRemoval() {
+        server.search.rejoinsAfterRemoval = true;
     }
 
     /** Names the members that this server's version or shapes wait for. Levels show no shapes and no held version. */

@@ -208,7 +208,7 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
     @Override
     public Role onIntroduceResponse(Message.IntroduceResponse response) {
         if (leader() == null) {
-            server.search.answered(server, response);
+            server.search.answered(response);
         }
         return this;
     }
@@ -229,7 +229,7 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
     /** Another server reports that this one was removed from the cluster. */
     @Override
     public Role onRemoved(Message.Removed message) {
-        server.removed(message.configurationIndex());
+        server.search.excluded(message.configurationIndex());
         return this;
     }
 

@@ -51,7 +51,7 @@ final class Server {
      */
     boolean isBehind;
 
-    private final Configurations configurations = new Configurations();
+    final Configurations configurations = new Configurations();
     private Configurations.At inForce = NONE;
     private Quorum quorum = Quorum.of(NONE.configuration());
     private HardState hardState;
@@ -72,12 +72,7 @@ final class Server {
     /** The index of the configuration that has removed this server; 0 if none has. */
     private long removedBy;
 
-    /**
-     * The index of the configuration that has admitted this server; earlier configurations in its log are historical.
-     */
-    private long admittedBy;
-
-    /** Whether that configuration makes this server a voter. */
+    /** Whether the configuration that has admitted this server makes it a voter. */
     private boolean isAdmittedVoter;
 
     final OwnLevels levels;
@@ -89,7 +84,7 @@ final class Server {
 
     private boolean wantsSessions;
 
-    final LeaderSearch search = new LeaderSearch();
+    final LeaderSearch search;
 
     /** This server's address; empty once a committed configuration has named this address. */
     private String address;
@@ -109,6 +104,7 @@ final class Server {
         this.address = state.address();
         this.levels = new OwnLevels(state.levels());
         this.quietness = new Quietness(this, state.beats());
+        this.search = new LeaderSearch(this, state);
         warmUp.begin(log.lastIndex(), now);
         logged(state.log().lastTimestamp());
         configurations.append(state.log().configurations());
@@ -298,11 +294,13 @@ final class Server {
 
     /** Notes that another server has committed a configuration without this one. */
     void removed(long configurationIndex) {
-        boolean isNewer =
-                configurationIndex > removedBy && configurationIndex >= Math.max(configurationIndex(), admittedBy);
+        boolean isNewer = configurationIndex > removedBy
+                && configurationIndex >= Math.max(configurationIndex(), search.admittingIndex());
         if (isNewer) {
+            if (!knowsItsRemoval()) {
+                outbox.add(new Effect.Removed(configurationIndex));
+            }
             removedBy = configurationIndex;
-            outbox.add(new Effect.Removed(configurationIndex));
         }
     }
 
@@ -319,9 +317,8 @@ final class Server {
     }
 
     /** Notes that a cluster has admitted this new server. The log will bring everything else. */
-    void admitted(Configuration by, long index, Message.@Nullable Join request) {
-        admittedBy = index;
-        search.admitted(by, index, request);
+    void admitted(Configuration by, long index) {
+        search.admitted(by, index);
         isAdmittedVoter = by.isVoter(self, incarnation);
         outbox.add(new Effect.Reconfigured(by));
     }
@@ -472,7 +469,8 @@ final class Server {
         }
         inForce = latest;
         quorum = Quorum.of(latest.configuration());
-        if (latest.index() >= admittedBy) {
+        search.configured();
+        if (latest.index() >= search.admittingIndex()) {
             outbox.add(new Effect.Reconfigured(latest.configuration()));
         }
     }

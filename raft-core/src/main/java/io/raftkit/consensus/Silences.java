@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * How long each member has left this leader's heartbeats unanswered. The time since the last contact would include the
  * leader's own pauses, so this adds up only the planned waits between its heartbeats. A new leader begins at zero.
+ *
+ * <p>A voter whose disk hangs counts as silent, although it answers.
  */
 final class Silences {
     private static final int MIN_TIMEOUTS = 2;
@@ -39,12 +41,10 @@ final class Silences {
         silences.keySet().removeIf(id -> followers.get(id) == null);
         followers.forEachPeer((id, follower) -> {
             Silence before = lasting(id);
-            long counted = follower.wasInstalling(server.electionTimeout()) ? waited / FACTOR_AFTER_SNAPSHOT : waited;
+            boolean mayBeRestoring = follower.wasInstalling(server.electionTimeout()) && !follower.isDiskHung();
+            long counted = mayBeRestoring ? waited / FACTOR_AFTER_SNAPSHOT : waited;
             long nanos = before == null ? 0 : before.nanos() + counted;
-            silences.put(
-                    id,
-                    new Silence(
-                            followers.lastContact(id), server.configuration().isVoter(id), nanos));
+            silences.put(id, new Silence(lastContact(id), server.configuration().isVoter(id), nanos));
         });
     }
 
@@ -52,13 +52,19 @@ final class Silences {
     boolean reaches(NodeId id, Duration limit, long aheadNanos) {
         Silence silence = lasting(id);
         long needed = Math.max(limit.toNanos(), MIN_TIMEOUTS * server.electionTimeout());
-        return silence != null && !followers.isAlive(id) && silence.nanos() + aheadNanos >= needed;
+        return silence != null
+                && server.now() - silence.lastContact() >= server.electionTimeout()
+                && silence.nanos() + aheadNanos >= needed;
+    }
+
+    private long lastContact(NodeId id) {
+        return server.configuration().isVoter(id) ? followers.lastWorking(id) : followers.lastContact(id);
     }
 
     private @Nullable Silence lasting(NodeId id) {
         Silence silence = silences.get(id);
         boolean lasts = silence != null
-                && silence.lastContact() == followers.lastContact(id)
+                && silence.lastContact() == lastContact(id)
                 && silence.isOfVoter() == server.configuration().isVoter(id);
         return lasts ? silence : null;
     }

@@ -55,7 +55,7 @@ final class Spares {
             for (Member learner : ready.subList(0, Math.min(freePlaces(), ready.size()))) {
                 next = next.with(learner.with(Suffrage.VOTER));
             }
-        } else if (server.quorum().holds(followers::isReachable)) {
+        } else if (server.quorum().holds(followers::isWorking)) {
             next = next.with(silentVoters(0).get(0).with(Suffrage.LEARNER));
             next = next.with(ready.get(0).with(Suffrage.VOTER));
         }
@@ -89,10 +89,8 @@ final class Spares {
             return members(Spares::isLearner);
         }
         boolean areNeeded = freePlaces() > 0 || !silentVoters(ahead).isEmpty();
-        return members(member -> areNeeded
-                && isLearner(member)
-                && followers.isReachable(member.id())
-                && !followers.isBehind(member.id()));
+        return members(member ->
+                areNeeded && isLearner(member) && followers.isWorking(member.id()) && !followers.isBehind(member.id()));
     }
 
     private List<Member> silentVoters(long ahead) {

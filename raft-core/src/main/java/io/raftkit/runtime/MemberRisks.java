@@ -48,6 +48,7 @@ final class MemberRisks {
     private final EventLoop clock;
     private final Rollout rollout;
     private volatile @Nullable Hold hold;
+    private volatile List<RaftCore.Replica> withHungDisk = List.of();
 
     @Inject
     MemberRisks(NodeSettings settings, NodeLoops loops, Rollout rollout) {
@@ -56,8 +57,12 @@ final class MemberRisks {
         this.clock = loops.raft();
     }
 
-    /** Notes the levels of the followers, of which only a leader has any. On the raft loop. */
+    /** Notes the levels and disks of the followers, of which only a leader has any. On the raft loop. */
     void measure(Levels inUse, List<RaftCore.Replica> followers, long now) {
+        long limit = timeouts(TIMEOUTS_UNTIL_GONE).toNanos();
+        withHungDisk = followers.stream()
+                .filter(each -> each.hungNanos() >= limit && each.silentNanos() < limit)
+                .toList();
         Levels highest = settings.levels();
         for (RaftCore.Replica follower : followers) {
             highest = highest.highest(follower.levels());
@@ -97,6 +102,16 @@ final class MemberRisks {
                         "the voter " + follower.id() + " has not answered its leader for "
                                 + follower.silence().toSeconds()
                                 + " s: start or replace it, and stop no other voter until then"));
+            }
+        }
+        for (RaftCore.Replica follower : withHungDisk) {
+            if (configuration.isVoter(follower.id())) {
+                risks.add(new Risk(
+                        Risk.Kind.VOTER_GONE,
+                        "the voter " + follower.id() + " has written nothing to its log for "
+                                + Duration.ofNanos(follower.hungNanos()).toSeconds()
+                                + " s, because its disk hangs or is full: repair the disk or replace the voter, and"
+                                + " stop no other voter until then"));
             }
         }
         Hold present = hold;

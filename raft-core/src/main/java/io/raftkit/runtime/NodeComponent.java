@@ -61,8 +61,6 @@ interface NodeComponent extends StartedNode {
 
     HealthWatch healthWatch();
 
-    Rejoining rejoining();
-
     DamageWatch damageWatch();
 
     VersionCheck versionCheck();

@@ -189,7 +189,6 @@ public final class NodeRuntime implements AutoCloseable {
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();
-            wired.rejoining().start(log.incarnation());
             watch(wired, loops);
             node = wired;
             Listening.await(settings, ports, wired.peers());
@@ -237,6 +236,9 @@ public final class NodeRuntime implements AutoCloseable {
                 loops.raft().nanoTime());
         core.withholdVersion();
         core.use(settings.memberPolicy());
+        if (!settings.limits().isShared() && ports.admission().asksToRejoin()) {
+            core.rejoinAfterRemoval();
+        }
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;
     }

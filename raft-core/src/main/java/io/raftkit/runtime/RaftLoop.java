@@ -51,6 +51,7 @@ final class RaftLoop implements Effect.Visitor {
     private final Inbox inbox;
     private final Peers peers;
     private final Replicator replicator;
+    private final EarlyEntries early;
     private final SnapshotSender snapshotSender;
     private final SnapshotInstaller snapshotInstaller;
     private final PendingProposals proposals;
@@ -95,6 +96,7 @@ final class RaftLoop implements Effect.Visitor {
             Inbox inbox,
             Peers peers,
             Replicator replicator,
+            EarlyEntries early,
             SnapshotSender snapshotSender,
             SnapshotInstaller snapshotInstaller,
             PendingProposals proposals,
@@ -122,6 +124,7 @@ final class RaftLoop implements Effect.Visitor {
         this.inbox = inbox;
         this.peers = peers;
         this.replicator = replicator;
+        this.early = early;
         this.snapshotSender = snapshotSender;
         this.snapshotInstaller = snapshotInstaller;
         this.proposals = proposals;
@@ -170,7 +173,12 @@ final class RaftLoop implements Effect.Visitor {
             if (input instanceof Input.SnapshotReceived snapshot && snapshotInstaller.postpones(snapshot)) {
                 continue;
             }
-            step(input);
+            if (!early.holds(input)) {
+                step(input);
+            }
+            for (Input due = early.nextDue(); due != null; due = early.nextDue()) {
+                step(due);
+            }
             if (input instanceof Input.Tick) {
                 gauges.measure(core, raft.nanoTime());
                 comparison.tick(core, raft.nanoTime());
@@ -213,7 +221,7 @@ final class RaftLoop implements Effect.Visitor {
     }
 
     private void setTimer() {
-        long deadline = core.deadline();
+        long deadline = Math.min(core.deadline(), early.deadline());
         if (deadline < nextTimer) {
             nextTimer = deadline;
             raft.schedule(deadline - raft.nanoTime(), lifecycle.guard(() -> {

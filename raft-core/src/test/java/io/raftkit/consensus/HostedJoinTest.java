@@ -40,6 +40,16 @@ class HostedJoinTest {
         assertThat(leader.status().configuration()).isEqualTo(THREE.with(another));
     }
 
+    /** A leader that answered itself would handle its own refusal as the next request, without end. */
+    @Test
+    void aLeaderIgnoresItsOwnOldRequest() {
+        TestCore leader = TestCore.of(3).hosted(BEATS).start().leads();
+        leader.changesTo(THREE.without(N1));
+
+        assertThat(leader.receives(N2, new Message.Join(member("n1").with(Suffrage.LEARNER))))
+                .isEmpty();
+    }
+
     @Test
     void membersAreRememberedAfterTheirConfigurationIsCompacted() {
         Configurations configurations = new Configurations();
