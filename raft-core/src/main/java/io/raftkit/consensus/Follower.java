@@ -101,7 +101,7 @@ final class Follower extends Role {
     @Override
     public Role onDisconnected(Input.Disconnected disconnected) {
         if (disconnected.peer().equals(leader) && server.configuration().leaseMillis() == 0 && suspectAt == NEVER) {
-            askAfter(HEARTBEATS_TO_CONFIRM + (server.warmUp.isUnderWay(server.now()) ? 1 : 0));
+            askAfter(HEARTBEATS_TO_CONFIRM + (server.warmUp.isUnderWay(server) ? 1 : 0));
         }
         return this;
     }

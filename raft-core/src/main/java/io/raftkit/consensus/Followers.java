@@ -157,7 +157,7 @@ final class Followers {
 
     boolean isWarmingUp(NodeId id) {
         Progress follower = progress.get(id);
-        return follower != null && follower.warmUp.isUnderWay(server.now());
+        return follower != null && follower.warmUp.isUnderWay(server);
     }
 
     /** The last round of heartbeats that the follower has answered; for the leader itself, the latest round. */

@@ -356,6 +356,10 @@ public final class RaftCore {
     public void rejoinAfterRemoval() {
         server.search.rejoinsAfterRemoval = true;
     }
+    /** Lets the short logs of a simulation count as long enough for a warm-up after a restart. */
+    public void divideThresholds(int divisor) {
+        server.warmUpEntries = WarmUp.MIN_ENTRIES / divisor;
+    }
 
     /** Names the members that this server's version or shapes wait for. Levels show no shapes and no held version. */
     public void awaitDeclarations(List<NodeId> members) {

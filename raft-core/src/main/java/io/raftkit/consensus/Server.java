@@ -44,6 +44,7 @@ final class Server {
 
     final HandoverBackoff handoverBackoff = new HandoverBackoff();
     final WarmUp warmUp = new WarmUp();
+    long warmUpEntries = WarmUp.MIN_ENTRIES;
 
     /**
      * Whether the state machine is far behind the log. Such a server still campaigns: it may be the only one with an

@@ -8,18 +8,18 @@ final class WarmUp {
     private static final long NANOS = 60_000_000_000L;
 
     /** With fewer entries, there is little to replay, and the other servers have not compiled their code either. */
-    private static final long MIN_ENTRIES = 100_000;
+    static final long MIN_ENTRIES = 100_000;
 
     private long endsAt = Long.MIN_VALUE;
+    private long entries;
 
     /** The server has started, or has come back, with a log that ends at {@code lastIndex}. */
     void begin(long lastIndex, long now) {
-        if (lastIndex >= MIN_ENTRIES) {
-            endsAt = now + NANOS;
-        }
+        entries = lastIndex;
+        endsAt = now + NANOS;
     }
 
-    boolean isUnderWay(long now) {
-        return now < endsAt;
+    boolean isUnderWay(Server observer) {
+        return entries >= observer.warmUpEntries && observer.now() < endsAt;
     }
 }

@@ -59,6 +59,7 @@ final class DamageWatch {
     private final NodeSettings settings;
     private final Lifecycle lifecycle;
     private final EventLoop bulk;
+    private final long firstPause;
 
     private volatile List<Path> setAside = List.of();
 
@@ -93,6 +94,7 @@ final class DamageWatch {
         this.settings = settings;
         this.lifecycle = lifecycle;
         this.bulk = loops.bulk();
+        this.firstPause = MINUTE / SkippingLoops.thresholdDivisorOf(ports.loops());
     }
 
     /** Called before the core's first step. */
@@ -117,7 +119,7 @@ final class DamageWatch {
         if (!risks().isEmpty()) {
             review.run();
         }
-        later(MINUTE, () -> round(0, bulk.nanoTime()));
+        later(firstPause, () -> round(0, bulk.nanoTime()));
     }
 
     private void distrust(String damage) {
@@ -143,7 +145,7 @@ final class DamageWatch {
     }
 
     private long leastPause() {
-        return settings.limits().isShared() ? HOUR : MINUTE;
+        return settings.limits().isShared() ? HOUR : firstPause;
     }
 
     /** Verifies the next piece of a store, and runs {@code next} after the last. */

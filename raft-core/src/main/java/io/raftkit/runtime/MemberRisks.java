@@ -47,11 +47,13 @@ final class MemberRisks {
     private final NodeSettings settings;
     private final EventLoop clock;
     private final Rollout rollout;
+    private final Duration untilStuck;
     private volatile @Nullable Hold hold;
     private volatile List<RaftCore.Replica> withHungDisk = List.of();
 
     @Inject
-    MemberRisks(NodeSettings settings, NodeLoops loops, Rollout rollout) {
+    MemberRisks(NodeSettings settings, NodeLoops loops, Rollout rollout, NodePorts ports) {
+        this.untilStuck = UNTIL_STUCK.dividedBy(SkippingLoops.thresholdDivisorOf(ports.loops()));
         this.rollout = rollout;
         this.settings = settings;
         this.clock = loops.raft();
@@ -172,7 +174,7 @@ final class MemberRisks {
         List<Risk> risks = new ArrayList<>();
         if (!holders.ofFeatures().isEmpty()) {
             List<NodeId> silent = followers.stream()
-                    .filter(each -> each.silence().compareTo(UNTIL_STUCK) >= 0)
+                    .filter(each -> each.silence().compareTo(untilStuck) >= 0)
                     .map(NodeGauges.Follower::id)
                     .toList();
             risks.add(heldBy(
@@ -186,7 +188,7 @@ final class MemberRisks {
                 .filter(id -> !deliberate.contains(id))
                 .toList();
         if (!behind.isEmpty()) {
-            risks.add(heldBy(behind, version, age.compareTo(UNTIL_STUCK) >= 0));
+            risks.add(heldBy(behind, version, age.compareTo(untilStuck) >= 0));
         }
         if (behind.size() < holders.ofApplication().size()) {
             risks.add(new Risk(

@@ -239,6 +239,8 @@ public final class NodeRuntime implements AutoCloseable {
         if (!settings.limits().isShared() && ports.admission().asksToRejoin()) {
             core.rejoinAfterRemoval();
         }
+        core.use(settings.memberPolicy());
+        core.divideThresholds(SkippingLoops.thresholdDivisorOf(ports.loops()));
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;
     }

@@ -15,4 +15,14 @@ public interface SkippingLoops extends EventLoops {
      * @param skipTo takes the sum of all skipped milliseconds; its result completes when new commands have that time
      */
     void connect(LongFunction<CompletableFuture<?>> skipTo);
+
+    /** Divides the thresholds that have no setting and that a short run would never reach, such as an hour. */
+    default int thresholdDivisor() {
+        return 1;
+    }
+
+    /** The {@link #thresholdDivisor} of any loops, which is 1 outside a simulation. */
+    static int thresholdDivisorOf(EventLoops loops) {
+        return loops instanceof SkippingLoops skipping ? skipping.thresholdDivisor() : 1;
+    }
 }

@@ -6,6 +6,7 @@ import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.history.Model;
 import io.raftkit.testkit.history.Vocabulary;
+import io.raftkit.testkit.simulation.cluster.Extension;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import io.raftkit.testkit.simulation.environment.UserHostDisk;
 import io.raftkit.testkit.simulation.host.Deployment;
@@ -120,6 +121,13 @@ public final class HostSimulation {
             throw new IllegalArgumentException("spareBytes must not be negative, but is " + spareBytes);
         }
         log = new UserHostDisk.Store(logs, spareBytes);
+        return this;
+    }
+
+    /** Adds features of the product. */
+    HostSimulation extendedBy(Extension extension, boolean isOnDisk) {
+        application = application.withExtension(extension);
+        state = isOnDisk ? State.ON_DISK : State.ON_HEAP;
         return this;
     }
 

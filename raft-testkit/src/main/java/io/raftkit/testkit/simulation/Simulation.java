@@ -9,6 +9,7 @@ import io.raftkit.testkit.history.History;
 import io.raftkit.testkit.history.Model;
 import io.raftkit.testkit.history.Vocabulary;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
+import io.raftkit.testkit.simulation.cluster.Extension;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SimulationFailure;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
@@ -54,6 +55,7 @@ public final class Simulation {
     private SystemUnderTest systemUnderTest = SystemUnderTest.standard();
     private UnaryOperator<RunPlan> planChange = plan -> plan;
     private Reduction reduction = reduction(Replay.kept());
+    private Supplier<Extension> extensions = () -> Extension.NONE;
     private UnaryOperator<String> replay;
     private @Nullable Consumer<Happening> listener;
     private Consumer<String> progress = line -> {};
@@ -204,6 +206,12 @@ public final class Simulation {
         return this;
     }
 
+    /** Adds features of the product. Each run, also of the minimiser, gets a new extension. */
+    Simulation extendedBy(Supplier<Extension> newExtension) {
+        extensions = newExtension;
+        return this;
+    }
+
     /** Sets the number of nodes; by default the seed decides. */
     public Simulation nodes(int number) {
         if (number < 1) {
@@ -331,7 +339,12 @@ public final class Simulation {
         RunPlan whole = planChange.apply(RunPlan.draw(random.split()));
         RunPlan plan = kept.applyTo(whole);
         SimulatedCluster cluster = new SimulatedCluster(
-                seed, plan.settings(), systemUnderTest, kept.schedule(), replay.apply(kept.toString()), random.split());
+                seed,
+                plan.settings(),
+                systemUnderTest.withExtension(extensions.get()),
+                kept.schedule(),
+                replay.apply(kept.toString()),
+                random.split());
         cluster.skipTime(passing, whole.durationNanos());
         boolean onlyRecords = expected != null && expected.model() == null;
         return new SimulationRun(cluster, onlyRecords ? plan.withoutBursts() : plan, random, expected);

@@ -2,11 +2,13 @@ package io.raftkit.testkit.simulation.cluster;
 
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
+import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.testkit.simulation.environment.CrashableLogStore;
@@ -27,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One process of a node, from its start to its crash or stop. */
 final class NodeProcess implements VirtualTime.Owner, NodeListener {
-    /** In the leader's reason for refusing a node that lacks a feature in use. */
-    private static final String OLD_VERSION = "start it with the version of the members";
 
     /** Requests linger in one of this many seeds, and longer than by default: simulated clients are slow. */
     private static final int SEEDS_PER_LINGER = 6;
@@ -110,17 +110,19 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         LocalClock clock = node.clock();
         loops = new VirtualLoops(
                 cluster.time(), this, clock, random.split(), cluster.settings().jitterNanos());
+        Extension extension = cluster.extension();
         RaftNodeBuilder builder = cluster.bootstrap().builder(node);
+        builder.applicationVersion(cluster.systemUnderTest().applicationVersion());
+        extension.configure(node.id(), builder);
         node.settings().accept(builder);
         cluster.settings().snapshotPolicy().ifPresent(builder::snapshotPolicy);
         raft = builder.config(cluster.settings().config())
                 .newestFeatures(node.newestFeatures())
-                .applicationVersion(cluster.systemUnderTest().applicationVersion())
                 .stateMachine(node.stateDisk().open(cluster.systemUnderTest(), view, cluster.observers()))
-                .log(cluster.systemUnderTest().logs().apply(log))
-                .snapshots(snapshots)
+                .log(extension.log(node.id(), cluster.systemUnderTest().logs().apply(log)))
+                .snapshots(extension.snapshots(GroupId.DEFAULT, node.id(), snapshots))
                 .transport(cluster.network().transport(node.id(), this, view, cluster.observers()))
-                .loops(loops.following(cluster.skipped, node.id()))
+                .loops(loops.following(cluster.skipped, node.id()).dividingThresholdsBy(extension.thresholdDivisor()))
                 .linger(Math.floorMod(cluster.seed() + 1, SEEDS_PER_LINGER) == 0 ? LINGER : Duration.ZERO)
                 .random(random.split())
                 .listener(this)
@@ -183,7 +185,9 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
 
     @Override
     public void replicaDiffers(ReplicaDifference difference) {
-        cluster.observers().replicaDiffers(view, difference);
+        if (!cluster.extension().checks(Risk.Kind.REPLICAS_DIFFER)) {
+            cluster.observers().replicaDiffers(view, difference);
+        }
     }
 
     @Override
@@ -194,7 +198,7 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
     /** This is a violation, because all nodes run correct code and no disk is rolled back. */
     @Override
     public void suspicious(NodeId from, String what) {
-        if (what.contains(OLD_VERSION) && !isOldMember(from)) {
+        if (what.contains(Extension.OLD_VERSION) && !isOldMember(from)) {
             return; // the cluster has begun to use a feature after this node was removed or upgraded
         }
         cluster.observers()
@@ -213,6 +217,9 @@ final class NodeProcess implements VirtualTime.Owner, NodeListener {
         if (!terminated && node.faults().explains(cause)) {
             failing = true;
             cluster.time().schedule(0, this, node::endFailedProcess);
+        } else if (!terminated && cluster.extension().handles(GroupId.DEFAULT, node.id(), cause)) {
+            failing = true;
+            cluster.time().schedule(0, this, node::crash);
         } else if (!terminated) {
             cluster.observers().report(cluster.unexpectedStop(node.id(), cause));
         }

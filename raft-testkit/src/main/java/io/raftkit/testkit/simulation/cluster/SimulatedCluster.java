@@ -87,7 +87,8 @@ public final class SimulatedCluster implements Machines {
                         .map(raft -> new Reporter(
                                 raft,
                                 node(id).faults().wasCorrupted(),
-                                nodes().stream().anyMatch(SimulatedNode::wasRecovered))));
+                                nodes().stream().anyMatch(SimulatedNode::wasRecovered),
+                                systemUnderTest.extension()::checks)));
         observers.add(trace);
         oracles.all().stream().filter(systemUnderTest.oracles()).forEach(observers::add);
         for (int i = 1; i <= settings.members() + settings.spares(); i++) {
@@ -130,7 +131,7 @@ public final class SimulatedCluster implements Machines {
         return oracles;
     }
 
-    PrefixHashes hashes() {
+    public PrefixHashes hashes() {
         return hashes;
     }
 
@@ -162,6 +163,10 @@ public final class SimulatedCluster implements Machines {
 
     public FaultBudget faultBudget() {
         return faultBudget;
+    }
+
+    public Extension extension() {
+        return systemUnderTest.extension();
     }
 
     public SystemUnderTest systemUnderTest() {
@@ -349,7 +354,14 @@ public final class SimulatedCluster implements Machines {
     public SimulationFailure failure(String property, @Nullable String finding, @Nullable Throwable cause) {
         String report = String.format(
                 "%s%n  property: %s%n  seed %d, virtual time %.6f s, event %d%n  replay: %s%n  %s%n  last changes:%n%s",
-                finding, property, seed, time.now() / 1e9, time.events(), replay, settings, trace.render());
+                finding,
+                property,
+                seed,
+                time.now() / 1e9,
+                time.events(),
+                replay,
+                settings + extension().describe(),
+                trace.render());
         return new SimulationFailure(property, String.valueOf(finding), time.now(), report, cause);
     }
 

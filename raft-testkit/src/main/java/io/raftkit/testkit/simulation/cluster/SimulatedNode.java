@@ -2,16 +2,18 @@ package io.raftkit.testkit.simulation.cluster;
 
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
-import io.raftkit.error.StorageException;
+import io.raftkit.error.RaftException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Suffrage;
+import io.raftkit.recovery.Evidence;
 import io.raftkit.recovery.Survivor;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.LogStore;
+import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.environment.CrashableLogStore;
 import io.raftkit.testkit.simulation.environment.LocalClock;
@@ -154,22 +156,25 @@ public final class SimulatedNode implements Machine {
             process = begun;
             try {
                 begun.start();
-            } catch (StorageException refused) {
+            } catch (RaftException refused) {
                 handleRefusedStart(begun, refused);
             }
         }
     }
 
-    /** Handles a node that refuses to start: correct if its disk is corrupt, otherwise an error. */
-    private void handleRefusedStart(NodeProcess begun, StorageException why) {
-        if (!faults.explains(why)) {
+    /** Handles a node that refuses to start: correct after an injected fault, otherwise an error. */
+    private void handleRefusedStart(NodeProcess begun, RaftException why) {
+        boolean isOfDisk = faults.explains(why);
+        if (!isOfDisk && !cluster.extension().handles(GroupId.DEFAULT, id, why)) {
             throw why;
         }
         cluster.note(id + " refuses to start: " + why.getMessage());
         cluster.counters().breakdowns++;
         process = null;
         begun.crash();
-        faults.brokeDown();
+        if (isOfDisk) {
+            faults.brokeDown();
+        }
     }
 
     @Override
@@ -196,23 +201,37 @@ public final class SimulatedNode implements Machine {
         return stateDisk;
     }
 
-    private SimulatedSnapshotStore snapshotStore() {
+    /** Opens the snapshots on the disk. */
+    public SimulatedSnapshotStore snapshotStore() {
         return new SimulatedSnapshotStore(
                 disk, cluster.settings().disk().snapshotsKept(), faults, () -> cluster.counters().snapshotsResumed++);
     }
 
     /** Makes the node the only member of a new cluster. It must be down, and must have all committed entries. */
-    public void recover() {
-        LogStore log = new OfflineLogStore(disk, cluster.hashes());
+    public Evidence recover() {
+        LogStore log = cluster.extension().log(id, new OfflineLogStore(disk, cluster.hashes()));
+        SnapshotStore snapshots = cluster.extension().snapshots(GroupId.DEFAULT, id, snapshotStore());
         StateMachine machine = stateDisk.open(cluster.systemUnderTest(), view, cluster.observers());
         try (Survivor survivor = machine instanceof DurableStateMachine durable
-                ? Survivor.open(GroupId.DEFAULT, id, log, snapshotStore(), durable)
-                : Survivor.open(GroupId.DEFAULT, id, log, snapshotStore())) {
-            survivor.beginNewCluster(cluster.bootstrap().endpoint(id).address());
+                ? Survivor.open(GroupId.DEFAULT, id, log, snapshots, durable)
+                : Survivor.open(GroupId.DEFAULT, id, log, snapshots)) {
+            survivor.beginNewCluster(
+                    cluster.bootstrap().endpoint(id).address(),
+                    new SplittableRandom(cluster.trace().hash()));
+            cluster.hashes().addAll(disk.log());
+            wasRecovered = true;
+            cluster.note(id + " is recovered as the only member of a new cluster");
+            return survivor.evidence();
+        } finally {
+            stateDisk.close();
         }
-        stateDisk.close();
-        wasRecovered = true;
-        cluster.note(id + " is recovered as the only member of a new cluster");
+    }
+
+    /** Takes over the disk of a node of another cluster. Both nodes must be down. */
+    public void takeDiskOf(SimulatedNode other) {
+        disk = other.disk;
+        stateDisk = other.stateDisk;
+        view = new NodeView(id, disk.log(), disk);
     }
 
     boolean wasRecovered() {
@@ -266,6 +285,7 @@ public final class SimulatedNode implements Machine {
 
     /** Replaces the disk by an empty one; the node must be down. */
     void wipe() {
+        faults.hangForGood(false);
         disk = DiskContents.empty(random);
         userDisk = new UserLogDisk();
         stateDisk = new StateDisk();
@@ -304,7 +324,7 @@ public final class SimulatedNode implements Machine {
         if (process != null && process.isFailing()) {
             crash();
         }
-        if (process != null) {
+        if (process != null && !faults.hangsForGood()) {
             process.flushSoon();
         }
     }

@@ -1,5 +1,6 @@
 package io.raftkit.testkit.simulation.cluster;
 
+import io.raftkit.model.GroupId;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.files.CrashFileSystem;
@@ -20,13 +21,14 @@ final class StateDisk {
 
     /** Creates the state machine of the next process. */
     StateMachine open(SystemUnderTest system, NodeView view, Observer observer) {
-        StateMachine opened = system.machines().apply(files.directory("state"));
+        StateMachine opened = system.newMachine(GroupId.DEFAULT, view.id(), files.directory("state"));
         machine = opened;
+        Extension extension = system.extension();
         if (opened instanceof DurableStateMachine durable) {
-            observed = new ObservedDurableStateMachine(durable, view, observer);
+            observed = new ObservedDurableStateMachine(durable, view, observer, extension::commonPart);
             return observed;
         }
-        return new ObservedStateMachine(opened, view, observer);
+        return extension.outermost(new ObservedStateMachine(opened, view, observer, extension::commonPart));
     }
 
     /** The process ends without a power failure. */

@@ -1,6 +1,8 @@
 package io.raftkit.testkit.simulation.cluster;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.observation.Observer;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param logs wraps the log store of a node; only tests of the simulator use this
  * @param oracles selects the enabled oracles; only tests of the simulator disable some
  * @param applicationVersion the version that all nodes declare
+ * @param extension adds features to the run
  */
 public record SystemUnderTest(
         Function<Path, StateMachine> machines,
@@ -29,7 +32,8 @@ public record SystemUnderTest(
         @Nullable Function<Path, LogStore> stores,
         UnaryOperator<LogStore> logs,
         Predicate<Observer> oracles,
-        int applicationVersion) {
+        int applicationVersion,
+        Extension extension) {
     /** Returns the built-in state machine with random commands. */
     public static SystemUnderTest standard() {
         return new SystemUnderTest(
@@ -39,35 +43,45 @@ public record SystemUnderTest(
                 null,
                 log -> log,
                 oracle -> true,
-                0);
+                0,
+                Extension.NONE);
     }
 
     public SystemUnderTest withMachines(Function<Path, StateMachine> others) {
-        return new SystemUnderTest(others, commands, queries, stores, logs, oracles, applicationVersion);
+        return new SystemUnderTest(others, commands, queries, stores, logs, oracles, applicationVersion, extension);
     }
 
     public SystemUnderTest withCommands(Function<RandomGenerator, Bytes> others) {
-        return new SystemUnderTest(machines, others, queries, stores, logs, oracles, applicationVersion);
+        return new SystemUnderTest(machines, others, queries, stores, logs, oracles, applicationVersion, extension);
     }
 
     public SystemUnderTest withQueries(Function<RandomGenerator, Bytes> others) {
-        return new SystemUnderTest(machines, commands, others, stores, logs, oracles, applicationVersion);
+        return new SystemUnderTest(machines, commands, others, stores, logs, oracles, applicationVersion, extension);
     }
 
     public SystemUnderTest withStores(Function<Path, LogStore> others) {
-        return new SystemUnderTest(machines, commands, queries, others, logs, oracles, applicationVersion);
+        return new SystemUnderTest(machines, commands, queries, others, logs, oracles, applicationVersion, extension);
     }
 
     public SystemUnderTest withLogs(UnaryOperator<LogStore> others) {
-        return new SystemUnderTest(machines, commands, queries, stores, others, oracles, applicationVersion);
+        return new SystemUnderTest(machines, commands, queries, stores, others, oracles, applicationVersion, extension);
     }
 
     public SystemUnderTest withOracles(Predicate<Observer> others) {
-        return new SystemUnderTest(machines, commands, queries, stores, logs, others, applicationVersion);
+        return new SystemUnderTest(machines, commands, queries, stores, logs, others, applicationVersion, extension);
     }
 
     public SystemUnderTest withApplicationVersion(int version) {
-        return new SystemUnderTest(machines, commands, queries, stores, logs, oracles, version);
+        return new SystemUnderTest(machines, commands, queries, stores, logs, oracles, version, extension);
+    }
+
+    public SystemUnderTest withExtension(Extension other) {
+        return new SystemUnderTest(machines, commands, queries, stores, logs, oracles, applicationVersion, other);
+    }
+
+    /** Creates the state machine for the next start of a node. */
+    public StateMachine newMachine(GroupId group, NodeId node, Path directory) {
+        return extension.stateMachine(group, node, directory).orElseGet(() -> machines.apply(directory));
     }
 
     private static Bytes anyBytes(RandomGenerator random) {

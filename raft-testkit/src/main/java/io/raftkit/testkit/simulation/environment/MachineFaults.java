@@ -37,6 +37,7 @@ public final class MachineFaults {
 
     private final VirtualTime time;
     private long hungUntil;
+    private boolean hangsForGood;
     private long fullUntil;
     private boolean syncFails;
     private boolean userStoreAffected;
@@ -60,6 +61,15 @@ public final class MachineFaults {
     /** No write becomes durable before {@code until}. */
     public void hang(long until) {
         hungUntil = until;
+    }
+
+    /** Whether no write to the log becomes durable any more, not even after {@link #heal}. */
+    public void hangForGood(boolean hangs) {
+        hangsForGood = hangs;
+    }
+
+    public boolean hangsForGood() {
+        return hangsForGood;
     }
 
     /** The disk is full until {@code until}. */
@@ -162,7 +172,7 @@ public final class MachineFaults {
 
     /** Remaining nanoseconds during which no write becomes durable. */
     long remainingHang() {
-        return hungUntil - time.now();
+        return hangsForGood ? Long.MAX_VALUE / 4 : hungUntil - time.now();
     }
 
     public Corruption corruption() {

@@ -148,6 +148,12 @@ public final class SimulatedNetwork {
         severed.add(new Link(from, to));
     }
 
+    /** Restores all links, also the {@linkplain #breakLink broken} ones. */
+    public void repairLinks() {
+        broken.clear();
+        restoreLinks();
+    }
+
     /** Restores all links from and to a node. */
     public void restoreLinks(NodeId node) {
         restoreLinks(link -> link.from().equals(node) || link.to().equals(node));

@@ -17,6 +17,12 @@ import java.util.random.RandomGenerator;
  * random delay.
  */
 public final class VirtualLoops implements SkippingLoops {
+    /**
+     * A task takes effect at its start, so the clock that shows it its own duration runs ahead of all others. This is
+     * enough to end a batch of commands.
+     */
+    private static final long MAX_CLOCK_LEAD_NANOS = 25_000_000;
+
     private final VirtualTime time;
     private final VirtualTime.Owner owner;
     private final LocalClock clock;
@@ -24,6 +30,7 @@ public final class VirtualLoops implements SkippingLoops {
     private final long jitterNanos;
     private final List<VirtualLoop> loops = new ArrayList<>();
     private Consumer<LongFunction<CompletableFuture<?>>> skipping = skipTo -> {};
+    private int thresholdDivisor = 1;
     private long pauseNanos;
     private int timers;
     private boolean closed;
@@ -46,6 +53,17 @@ public final class VirtualLoops implements SkippingLoops {
     public VirtualLoops following(SkippedTime skipped, NodeId id) {
         skipping = skipTo -> skipped.connect(id, skipTo);
         return this;
+    }
+
+    /** Sets the {@link #thresholdDivisor}. */
+    public VirtualLoops dividingThresholdsBy(int divisor) {
+        thresholdDivisor = divisor;
+        return this;
+    }
+
+    @Override
+    public int thresholdDivisor() {
+        return thresholdDivisor;
     }
 
     @Override
@@ -91,6 +109,8 @@ public final class VirtualLoops implements SkippingLoops {
     private final class VirtualLoop implements EventLoop {
         private final Queue<Runnable> given = new ArrayDeque<>();
         private long lastTurn;
+        private long busyUntil;
+        private boolean isRunning;
 
         @Override
         public void execute(Runnable task) {
@@ -100,7 +120,7 @@ public final class VirtualLoops implements SkippingLoops {
             given.add(task);
             long turn = time.now() + (jitterNanos == 0 ? 0 : random.nextLong(jitterNanos));
             lastTurn = Math.max(lastTurn, turn);
-            time.at(lastTurn, owner, this::runNext);
+            time.at(lastTurn, owner, () -> whenIdle(this::runNext));
         }
 
         @Override
@@ -115,10 +135,21 @@ public final class VirtualLoops implements SkippingLoops {
                 timers--;
                 if (clock.nanoTime() < due) {
                     schedule(due - clock.nanoTime(), task); // the machine was suspended meanwhile
-                } else if (!closed) {
-                    task.run();
+                } else {
+                    whenIdle(task);
                 }
             });
+        }
+
+        private void whenIdle(Runnable task) {
+            if (time.now() < busyUntil) {
+                time.at(busyUntil, owner, () -> whenIdle(task));
+            } else if (!closed) {
+                isRunning = true;
+                task.run();
+                isRunning = false;
+                busyUntil = time.now() + clock.trueDelay(time.work());
+            }
         }
 
         private boolean runNext() {
@@ -132,7 +163,7 @@ public final class VirtualLoops implements SkippingLoops {
 
         @Override
         public long nanoTime() {
-            return clock.nanoTime();
+            return clock.nanoTime() + (isRunning ? Math.min(time.work(), MAX_CLOCK_LEAD_NANOS) : 0);
         }
 
         @Override

@@ -51,6 +51,7 @@ public final class VirtualTime {
     private long now;
     private long order;
     private long events;
+    private long work;
 
     /** The virtual time in nanoseconds. */
     public long now() {
@@ -101,6 +102,16 @@ public final class VirtualTime {
         now += nanos;
     }
 
+    /** The running task takes so much longer. Only its own event loop waits for it. */
+    public void work(long nanos) {
+        work += nanos;
+    }
+
+    /** The time that the running task has taken so far. */
+    long work() {
+        return work;
+    }
+
     /**
      * Runs the next task.
      *
@@ -121,6 +132,7 @@ public final class VirtualTime {
             return null;
         }
         events++;
+        work = 0;
         event.task.run();
         return event.owner;
     }

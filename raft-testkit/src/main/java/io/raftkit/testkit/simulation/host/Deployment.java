@@ -4,6 +4,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.cluster.Counters;
+import io.raftkit.testkit.simulation.cluster.Extension;
 import io.raftkit.testkit.simulation.cluster.SimulationFailure;
 import io.raftkit.testkit.simulation.environment.SimulatedNetwork;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
@@ -67,6 +68,10 @@ public final class Deployment {
 
     HostsUnderTest underTest() {
         return underTest;
+    }
+
+    Extension extension() {
+        return underTest.application().extension();
     }
 
     public VirtualTime time() {
@@ -240,7 +245,7 @@ public final class Deployment {
                 time.now() / 1e9,
                 time.events(),
                 replay,
-                plan,
+                plan + extension().describe(),
                 group == null ? "" : group.describe(),
                 (group == null ? trace : group.trace()).render());
         return new SimulationFailure(property, text, time.now(), report, cause);

@@ -94,6 +94,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
         group.listener(node)
                 .linger(Duration.ZERO)
                 .applicationVersion(deployment.underTest().application().applicationVersion());
+        deployment.extension().configure(host.id(), group);
         host.replicas()
                 .of(group.id())
                 .ifPresent(stored -> stored.origin().members().accept(group));
@@ -106,7 +107,7 @@ final class HostProcess implements VirtualTime.Owner, HostListener, SimulatedNet
                 host.faults(),
                 () -> deployment.counters().snapshotsResumed++);
         snapshots.add(store);
-        return store;
+        return deployment.extension().snapshots(group, host.id(), store);
     }
 
     RaftHost raft() {

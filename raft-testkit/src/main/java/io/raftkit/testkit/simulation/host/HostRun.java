@@ -55,6 +55,11 @@ public final class HostRun {
      */
     public void run() {
         deployment.perform(() -> {
+            deployment
+                    .extension()
+                    .begin(
+                            new HostMachines(deployment, operator),
+                            deployment.plan().faultNanos());
             deployment.hosts().forEach(SimulatedHost::start);
             operator.start(faults::call);
             clients.start();
@@ -66,7 +71,9 @@ public final class HostRun {
         });
         deployment.run(deployment.plan().faultNanos());
         deployment.perform(clients::stop);
-        recover();
+        endFaults();
+        deployment.extension().afterFaults(() -> {});
+        requireRecovery();
         for (int round = 0; round < QUIET_ROUNDS; round++) {
             deployment.run(random.nextLong(2, 8) * deployment.timeout());
             loseOneOfQuietGroups();
@@ -79,6 +86,7 @@ public final class HostRun {
         serve();
         deployment.allGroups().forEach(SimulatedGroup::checkHistory);
         requireNoRisks();
+        deployment.extension().finish();
     }
 
     private void requireNoRisks() {
@@ -86,7 +94,8 @@ public final class HostRun {
         Supplier<Optional<String>> left = () -> lasting.among(deployment.hosts().stream()
                 .map(SimulatedHost::raft)
                 .filter(Objects::nonNull)
-                .flatMap(host -> host.risks().stream()));
+                .flatMap(host -> host.risks().stream())
+                .filter(risk -> !deployment.extension().checks(risk.kind())));
         deployment.perform(() ->
                 deployment.groups().forEach(group -> group.nodes().forEach(node -> lasting.mend(node.raft()))));
         if (!deployment.run(deployment.waits(WAITS_TO_ADVANCE), () -> left.get().isEmpty())) {
@@ -95,12 +104,20 @@ public final class HostRun {
     }
 
     private void recover() {
+        endFaults();
+        requireRecovery();
+    }
+
+    private void endFaults() {
         deployment.perform(() -> {
             deployment.note("all faults end");
             faults.stop();
             deployment.heal();
             deployment.hosts().forEach(SimulatedHost::start);
         });
+    }
+
+    private void requireRecovery() {
         leaders.afterAllFaults(deployment.groups());
         require(group -> operator.unfinished(group).or(() -> lagging(group)));
     }

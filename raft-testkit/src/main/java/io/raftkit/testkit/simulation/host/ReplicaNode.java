@@ -9,11 +9,13 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.cluster.ClientCalls;
+import io.raftkit.testkit.simulation.cluster.Extension;
 import io.raftkit.testkit.simulation.observation.AppliedCommand;
 import io.raftkit.testkit.simulation.observation.ClientRequest;
 import io.raftkit.testkit.simulation.observation.DiskContents;
@@ -122,13 +124,15 @@ final class ReplicaNode implements NodeListener {
             }
         };
         DiskContents none = new DiskContents(Incarnation.UNKNOWN, new LogImage(), new ArrayDeque<>());
-        StateMachine machine = deployment.underTest().application().machines().apply(directory);
+        StateMachine machine = deployment.underTest().application().newMachine(id, host.id(), directory);
+        Extension extension = deployment.extension();
         NodeView view = new NodeView(host.id(), none.log(), none);
         if (deployment.underTest().isOnDisk()) {
-            onDisk = new ObservedDurableStateMachine((DurableStateMachine) machine, view, ofGroup);
+            onDisk = new ObservedDurableStateMachine(
+                    (DurableStateMachine) machine, view, ofGroup, extension::commonPart);
             return onDisk;
         }
-        return new ObservedStateMachine(machine, view, ofGroup);
+        return extension.outermost(new ObservedStateMachine(machine, view, ofGroup, extension::commonPart));
     }
 
     /** Lets a state on disk go on with its commit while the power fails. */
@@ -252,11 +256,16 @@ final class ReplicaNode implements NodeListener {
 
     @Override
     public void replicaDiffers(ReplicaDifference difference) {
-        group().observers().replicaDiffers(replica().view(), difference);
+        if (!deployment.extension().checks(Risk.Kind.REPLICAS_DIFFER)) {
+            group().observers().replicaDiffers(replica().view(), difference);
+        }
     }
 
     @Override
     public void suspicious(NodeId from, String what) {
+        if (what.contains(Extension.OLD_VERSION) && !deployment.extension().equals(Extension.NONE)) {
+            return; // the extension has not upgraded that host yet
+        }
         group().observers()
                 .report(new Violation(
                         "No Unexpected Error", host.id() + " ignores a message from " + from + ": " + what));
@@ -275,6 +284,8 @@ final class ReplicaNode implements NodeListener {
         } else if (host.faults().explains(cause)) {
             group().trace().noted(host.id() + " has stopped because of its disk: " + cause);
             process.diskFailed();
+            closeLater();
+        } else if (deployment.extension().handles(id, host.id(), cause)) {
             closeLater();
         } else {
             Violation violation =

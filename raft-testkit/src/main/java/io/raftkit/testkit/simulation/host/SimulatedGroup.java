@@ -62,7 +62,8 @@ public final class SimulatedGroup {
 
     private Reporter reporter(ReplicaNode node) {
         boolean hasNamesake = deployment.allGroups().stream().anyMatch(other -> other != this && other.id.equals(id));
-        return new Reporter(node.raft(), node.host().faults().wasCorrupted(), hasNamesake);
+        return new Reporter(
+                node.raft(), node.host().faults().wasCorrupted(), hasNamesake, deployment.extension()::checks);
     }
 
     GroupId id() {

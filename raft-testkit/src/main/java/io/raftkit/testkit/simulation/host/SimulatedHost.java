@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.GroupBuilder;
 import io.raftkit.RaftHost;
+import io.raftkit.error.RaftException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -219,6 +220,7 @@ public final class SimulatedHost implements Machine {
         deployment.note(id() + " loses its disk");
         deployment.counters().wipes++;
         faults.corrupt(MachineFaults.Corruption.NONE);
+        faults.hangForGood(false);
         disk = emptyDisk();
         files = CrashFileSystem.create();
         isFull = false;
@@ -242,8 +244,14 @@ public final class SimulatedHost implements Machine {
         if (replicas.of(origin.group().id()).isEmpty()) {
             origin.members().accept(builder);
         }
-        if (succeeds(builder::start)) {
-            replicas.checkListed(raft());
+        try {
+            if (succeeds(builder::start)) {
+                replicas.checkListed(raft());
+            }
+        } catch (RaftException refusal) {
+            if (!deployment.extension().handles(builder.id(), id(), refusal)) {
+                throw refusal;
+            }
         }
     }
 
@@ -343,7 +351,7 @@ public final class SimulatedHost implements Machine {
         if (process != null && (process.isFailing() || process.hasLogFailed())) {
             crash();
         }
-        if (process != null) {
+        if (process != null && !faults.hangsForGood()) {
             process.flushSoon();
         }
     }

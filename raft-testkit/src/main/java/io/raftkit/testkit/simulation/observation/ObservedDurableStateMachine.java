@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Wraps a durable state machine under test. Stores its own counters with the position of each commit. */
@@ -20,8 +21,9 @@ public final class ObservedDurableStateMachine extends ObservedStateMachine
     private @Nullable Commit pending;
 
     /** Wraps the state machine of one node, which continues from its last commit. */
-    public ObservedDurableStateMachine(DurableStateMachine machine, NodeView view, Observer observer) {
-        super(machine, view, observer);
+    public ObservedDurableStateMachine(
+            DurableStateMachine machine, NodeView view, Observer observer, UnaryOperator<Bytes> commonPart) {
+        super(machine, view, observer, commonPart);
         this.machine = machine;
         Bytes stored = machine.position();
         if (stored.isEmpty()) {

@@ -3,6 +3,7 @@ package io.raftkit.testkit.simulation.observation;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Wraps the state machine under test, and reports each applied command to the observers.
@@ -27,6 +29,7 @@ import java.util.function.BiConsumer;
  */
 public class ObservedStateMachine implements StateMachine, StateRows, RiskSource {
     private final StateMachine machine;
+    private final UnaryOperator<Bytes> commonPart;
     final NodeView view;
     final Observer observer;
     long lastIndex;
@@ -35,7 +38,14 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
 
     /** Wraps the state machine of one node. */
     public ObservedStateMachine(StateMachine machine, NodeView view, Observer observer) {
+        this(machine, view, observer, UnaryOperator.identity());
+    }
+
+    /** Wraps a state machine whose results may differ between nodes, except for their {@code commonPart}. */
+    public ObservedStateMachine(
+            StateMachine machine, NodeView view, Observer observer, UnaryOperator<Bytes> commonPart) {
         this.machine = machine;
+        this.commonPart = commonPart;
         this.view = view;
         this.observer = observer;
     }
@@ -78,7 +88,7 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
         long previousIndex = lastIndex;
         lastIndex = context.index();
         position++;
-        digest = Hashing.of(Hashing.of(Hashing.of(digest, command), result), context.index());
+        digest = Hashing.of(Hashing.of(Hashing.of(digest, command), commonPart.apply(result)), context.index());
         machine.nextTimer().ifPresent(timer -> digest = Hashing.of(digest, timer.dueAt()));
         observer.applied(view, new AppliedCommand(context, previousIndex, number(command), position, digest, command));
         return numbered(position, result);
@@ -142,6 +152,17 @@ public class ObservedStateMachine implements StateMachine, StateRows, RiskSource
         digest = header.readLong();
         machine.restore(source);
         observer.restored(view, lastIndex, digest);
+    }
+
+    /**
+     * Lets the node find the schemas, which only a state machine with layers has. Others stay hidden, because the node
+     * would refuse what simulations accept: one stateless object for all nodes, or a state on disk that is never
+     * committed.
+     */
+    @Override
+    public List<?> wrappedStateMachines() {
+        boolean isNeverCommitted = machine instanceof DurableStateMachine && !(this instanceof DurableStateMachine);
+        return machine.wrappedStateMachines().isEmpty() || isNeverCommitted ? List.of() : List.of(machine);
     }
 
     @Override

@@ -20,6 +20,13 @@ public final class PrefixHashes {
         return known == null || known == hash ? null : known;
     }
 
+    /** Adds the base and the entries of a log that a tool has written. */
+    public void addAll(LogImage log) {
+        for (long index = log.base().index(); index <= log.last().index(); index++) {
+            hashes.putIfAbsent(log.idAt(index), log.hashAt(index));
+        }
+    }
+
     /** Removes an entry that no log contains any more. */
     public void forget(LogId id) {
         hashes.remove(id);

@@ -3,18 +3,22 @@ package io.raftkit.testkit.simulation.oracle;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Risk;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A running node, and the faults that would justify its risks.
  *
  * @param wasDamaged whether data on its disk was ever corrupted
  * @param hasNamesake whether another cluster has had the name of its group
+ * @param isCheckedElsewhere the kinds of risks that an extension of the simulation checks
  */
-public record Reporter(RaftNode raft, boolean wasDamaged, boolean hasNamesake) {
+public record Reporter(
+        RaftNode raft, boolean wasDamaged, boolean hasNamesake, Predicate<Risk.Kind> isCheckedElsewhere) {
 
     /** A risk that names a fault that the simulation has not injected. Replicas never differ in it. */
     Optional<Risk> falseRisk() {
         return raft.risks().stream()
+                .filter(risk -> !isCheckedElsewhere.test(risk.kind()))
                 .filter(risk -> switch (risk.kind()) {
                     case DAMAGE -> !wasDamaged;
                     case OTHER_CLUSTER -> !hasNamesake;

@@ -100,7 +100,9 @@ final class LivenessPhase {
                 new LastingRisks(intactMembers().size() < members().members().size());
         List<RaftNode> nodes =
                 intactMembers().stream().flatMap(node -> node.raft().stream()).toList();
-        Supplier<Optional<String>> left = () -> lasting.among(nodes.stream().flatMap(node -> node.risks().stream()));
+        Supplier<Optional<String>> left = () -> lasting.among(nodes.stream()
+                .flatMap(node -> node.risks().stream())
+                .filter(risk -> !cluster.extension().checks(risk.kind())));
         nodes.forEach(lasting::mend);
         if (left.get().isPresent() && !run(WAITS_TO_AGREE, () -> left.get().isEmpty())) {
             throw cluster.failure("Honest Health", left.get().orElseThrow(), null);
@@ -280,13 +282,19 @@ final class LivenessPhase {
         Configuration members = members();
         boolean isSettled = !members.isJoint()
                 && intactMembers(members).stream()
-                        .noneMatch(member -> member.suffrage() == Suffrage.LEARNER && !isWithoutIncarnation(member));
+                        .noneMatch(member -> member.suffrage() == Suffrage.LEARNER
+                                && !isWithoutIncarnation(member)
+                                && !isSpare(member));
         return isSettled
                 && hasLeader()
                 && statuses().stream()
                         .allMatch(each -> each.lastApplied() == last
                                 && each.lastIndex() == last
                                 && each.configuration().equals(members));
+    }
+
+    private boolean isSpare(Member member) {
+        return cluster.node(member.id()).raft().map(RaftNode::isSpare).orElse(false);
     }
 
     /** A member added without the incarnation of its disk that already has data; the leader never promotes it. */

@@ -119,6 +119,11 @@ public record RunPlan(
         return with(settings.ofMembers(members), clients, durationNanos);
     }
 
+    /** Replaces the settings of the cluster. */
+    public RunPlan with(ClusterSettings other) {
+        return with(other, clients, durationNanos);
+    }
+
     /** Replaces the number of clients. */
     public RunPlan withClients(int number) {
         return with(settings, number, durationNanos);

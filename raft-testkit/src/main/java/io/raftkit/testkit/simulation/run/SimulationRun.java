@@ -84,6 +84,7 @@ public final class SimulationRun {
         if (history != null) {
             cluster.observers().add(history);
         }
+        cluster.extension().begin(cluster, faultPhaseEnd());
     }
 
     public SimulatedCluster cluster() {
@@ -139,7 +140,9 @@ public final class SimulationRun {
         leases.stop();
         cluster.endFaults();
         cluster.note("all faults end: the cluster must make progress from now on");
+        cluster.extension().afterFaults(workload::stop);
         new LivenessPhase(cluster, workload, livenessCore(), plan.latestNanos(), random).run();
+        cluster.extension().finish();
     }
 
     private LivenessCore livenessCore() {
@@ -163,7 +166,7 @@ public final class SimulationRun {
      *
      * @return always false, so that it can serve as the condition that ends {@link SimulatedCluster#run}
      */
-    static boolean requireProgress(SimulatedCluster cluster) {
+    public static boolean requireProgress(SimulatedCluster cluster) {
         long max = MAX_EVENTS_PER_MINUTE * (1 + cluster.time().now() / MINUTE);
         if (cluster.time().events() > max) {
             throw cluster.failure(
