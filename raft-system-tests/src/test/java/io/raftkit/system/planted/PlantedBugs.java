@@ -30,7 +30,7 @@ final class PlantedBugs {
     static final Path COORDINATION = Path.of("src/test/resources/planted/coordination");
     static final Path HOSTS = Path.of("src/test/resources/planted/hosts");
     static final Path JOBS = Path.of("src/test/resources/planted/jobs");
-    static final Path SPARES = Path.of("src/test/resources/planted/spares");
+    static final Path FEATURES = Path.of("src/test/resources/planted/features");
 
     private static final int WANTED = Integer.getInteger("raftkit.planted.findings", 1);
     private static final boolean HONEST = System.getProperty("raftkit.planted.honest") != null || WANTED > 1;
@@ -70,7 +70,7 @@ final class PlantedBugs {
     }
 
     private static boolean exists(String name) {
-        return Stream.of(CORE, COORDINATION, HOSTS, JOBS, SPARES)
+        return Stream.of(CORE, COORDINATION, HOSTS, JOBS, FEATURES)
                 .anyMatch(folder -> Files.exists(folder.resolve(name + ".bug")));
     }
 

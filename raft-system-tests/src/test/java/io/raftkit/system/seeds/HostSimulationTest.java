@@ -2,9 +2,13 @@ package io.raftkit.system.seeds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.system.swarm.Coverage;
+import io.raftkit.system.swarm.ExpectedFailure;
+import io.raftkit.system.swarm.Swarm;
 import io.raftkit.testkit.simulation.HostSimulation;
 import io.raftkit.testkit.simulation.HostSimulationReport;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -28,20 +32,27 @@ class HostSimulationTest {
         long seeds = Long.getLong("raftkit.seed") == null ? Long.getLong("raftkit.hostSeeds", SEEDS) : 1;
         AtomicLong done = new AtomicLong();
 
-        List<HostSimulationReport> reports = LongStream.range(from, from + seeds)
-                .parallel()
+        Coverage coverage = new Coverage();
+        LongStream all = seeds < SEEDS
+                ? LongStream.range(from, from + seeds)
+                : LongStream.of(Swarm.seedsForAllFeatures(from, seeds));
+        List<HostSimulationReport> reports = all.parallel()
                 .mapToObj(seed -> {
-                    HostSimulationReport report = run(Long.getLong("raftkit.seed", seed));
+                    Optional<HostSimulationReport> report = run(Long.getLong("raftkit.seed", seed), coverage);
                     long count = done.incrementAndGet();
                     if (count % 200 == 0) {
                         System.out.println(count + " of " + seeds + " seeds of hosts are clean");
                     }
                     return report;
                 })
+                .flatMap(Optional::stream)
                 .toList();
 
         assertThat(reports).allMatch(report -> report.acknowledged() > 0);
         if (seeds >= SEEDS) {
+            assertThat(coverage.missedByHosts())
+                    .as("features and causes that no seed reaches")
+                    .isEmpty();
             long[] acknowledged = reports.stream()
                     .mapToLong(HostSimulationReport::acknowledged)
                     .sorted()
@@ -61,17 +72,19 @@ class HostSimulationTest {
         }
     }
 
-    private static HostSimulationReport run(long seed) {
-        return HostSimulation.of(seed)
+    private static Optional<HostSimulationReport> run(long seed, Coverage coverage) {
+        HostSimulation simulation = Swarm.ofHosts(seed, coverage)
                 .replayedBy("mvn -pl raft-system-tests -am test"
                         + " -Dtest=HostSimulationTest#everyPropertyHoldsInEverySeed"
-                        + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.seed=" + seed)
-                .run();
+                        + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.seed=" + seed);
+        return ExpectedFailure.tolerating(seed, simulation::run);
     }
 
     @Test
+    @Tag("full")
     void theSameSeedGivesTheSameRun() {
         assertThat(HostSimulation.of(1000).groups(3).run())
                 .isEqualTo(HostSimulation.of(1000).groups(3).run());
+        assertThat(run(1001, new Coverage())).isPresent().isEqualTo(run(1001, new Coverage()));
     }
 }

@@ -2,11 +2,15 @@ package io.raftkit.system.seeds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.system.swarm.Coverage;
+import io.raftkit.system.swarm.ExpectedFailure;
+import io.raftkit.system.swarm.Swarm;
 import io.raftkit.testkit.simulation.Simulation;
 import io.raftkit.testkit.simulation.SimulationReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,9 +47,14 @@ class SimulationTest {
                 ? new long[] {only}
                 : LongStream.range(from, from + Long.getLong("raftkit.seeds", FEW_SEEDS))
                         .toArray();
-        List<SimulationReport> reports = runAll(seeds);
-        assertThat(reports).hasSize(seeds.length).allMatch(report -> report.acknowledged() > 0);
+        Coverage coverage = new Coverage();
+        List<SimulationReport> reports = runAll(seeds, coverage);
+        assertThat(reports).allMatch(report -> report.acknowledged() > 0);
         if (seeds.length >= FEW_SEEDS) {
+            assertThat(reports).as("seeds that meet no known bug").hasSizeGreaterThan(seeds.length * 4 / 5);
+            assertThat(coverage.missedByNodes())
+                    .as("features, causes and risks that no seed reaches")
+                    .isEmpty();
             assertDepth(reports);
             assertThat(reports).as("seeds with crashes").anyMatch(report -> report.crashes() > 20);
             assertThat(reports).as("seeds that install snapshots").anyMatch(report -> report.snapshotsInstalled() > 5);
@@ -84,7 +93,7 @@ class SimulationTest {
     @Test
     void theSameSeedGivesTheSameRun() {
         for (long seed = 1000; seed < 1005; seed++) {
-            assertThat(Simulation.of(seed).run()).isEqualTo(Simulation.of(seed).run());
+            assertThat(run(seed, new Coverage())).isEqualTo(run(seed, new Coverage()));
         }
     }
 
@@ -94,19 +103,27 @@ class SimulationTest {
                 .isNotEqualTo(Simulation.of(2).run().traceHash());
     }
 
-    private static List<SimulationReport> runAll(long[] seeds) throws InterruptedException {
+    /** Runs a seed with its features. Only an unexpected failure is worth the time of the minimiser. */
+    static Optional<SimulationReport> run(long seed, Coverage coverage) {
+        Simulation simulation = Swarm.ofNodes(seed, coverage).replayedBy(kept -> replay(seed, kept));
+        try {
+            return ExpectedFailure.tolerating(seed, simulation::run);
+        } catch (AssertionError unexpected) {
+            var unused = simulation.report(PAGES, System.out::println).run();
+            throw new AssertionError("seed " + seed + " has failed, but its replay has not", unexpected);
+        }
+    }
+
+    private static List<SimulationReport> runAll(long[] seeds, Coverage coverage) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
-            List<Future<SimulationReport>> runs = new ArrayList<>();
+            List<Future<Optional<SimulationReport>>> runs = new ArrayList<>();
             for (long seed : seeds) {
-                runs.add(threads.submit(() -> Simulation.of(seed)
-                        .replayedBy(kept -> replay(seed, kept))
-                        .report(PAGES, System.out::println)
-                        .run()));
+                runs.add(threads.submit(() -> run(seed, coverage)));
             }
             List<SimulationReport> reports = new ArrayList<>();
             for (int i = 0; i < seeds.length; i++) {
-                reports.add(outcome(seeds[i], runs.get(i)));
+                outcome(seeds[i], runs.get(i)).ifPresent(reports::add);
             }
             return reports;
         } finally {
@@ -121,7 +138,7 @@ class SimulationTest {
                 + (kept.isEmpty() ? "" : " -Draftkit.only=" + kept);
     }
 
-    private static SimulationReport outcome(long seed, Future<SimulationReport> run) throws InterruptedException {
+    private static <R> R outcome(long seed, Future<R> run) throws InterruptedException {
         try {
             return run.get(MAX_MINUTES_PER_SEED, TimeUnit.MINUTES);
         } catch (TimeoutException e) {

@@ -1,8 +1,6 @@
 package io.raftkit.system.seeds;
 
-import io.raftkit.testkit.simulation.Simulation;
-import io.raftkit.testkit.simulation.SimulationReport;
-import java.nio.file.Path;
+import io.raftkit.system.swarm.Coverage;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Locale;
@@ -29,7 +27,6 @@ import org.junit.jupiter.api.Timeout;
 class Soak {
     private static final int THREADS = Runtime.getRuntime().availableProcessors();
     private static final long LINE_EVERY_MILLIS = 60_000;
-    private static final Path PAGES = Path.of("target", "simulation");
 
     private final AtomicLong next = new AtomicLong();
     private final AtomicLong done = new AtomicLong();
@@ -62,11 +59,9 @@ class Soak {
         while (!over && System.nanoTime() < end) {
             try {
                 long seed = next.getAndIncrement();
-                SimulationReport report = Simulation.of(seed)
-                        .replayedBy(kept -> SimulationTest.replay(seed, kept))
-                        .report(PAGES, System.out::println)
-                        .run();
-                simulatedNanos.addAndGet(report.simulated().toNanos());
+                SimulationTest.run(seed, new Coverage())
+                        .ifPresent(report ->
+                                simulatedNanos.addAndGet(report.simulated().toNanos()));
                 done.incrementAndGet();
             } catch (RuntimeException | Error failure) {
                 over = true;

@@ -1,7 +1,9 @@
 package io.raftkit.system.seeds;
 
-import io.raftkit.testkit.simulation.Simulation;
+import io.raftkit.system.swarm.Coverage;
+import io.raftkit.system.swarm.Swarm;
 import io.raftkit.testkit.simulation.SimulationReport;
+import io.raftkit.testkit.simulation.cluster.SimulationFailure;
 
 /**
  * Prints a line with the trace hash of each of the first seeds. The output is the same on every machine and in every
@@ -19,7 +21,11 @@ final class TraceHashes {
 
     /** Returns the line of a seed. */
     static String line(long seed) {
-        SimulationReport report = Simulation.of(seed).run();
-        return report.seed() + " " + Long.toHexString(report.traceHash()) + " " + report.events();
+        try {
+            SimulationReport report = Swarm.ofNodes(seed, new Coverage()).run();
+            return seed + " " + Long.toHexString(report.traceHash()) + " " + report.events();
+        } catch (SimulationFailure failure) {
+            return seed + " " + failure.property() + " at " + failure.at();
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkit.system.planted;
 
-import io.raftkit.system.seeds.SparesSimulation;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -9,11 +8,11 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** The simulation of spares finds each bug of {@link PlantedBugs#SPARES}. {@link PlantedBugs} has the options. */
+/** The simulation finds each bug of {@link PlantedBugs#FEATURES}. {@link PlantedBugs} has the options. */
 @Tag("planted") // runs in a JVM of its own
-@Tag("soak")
-class PlantedSpareBugsTest {
-    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.SPARES, SparesSimulation.class, 4, 100);
+@Tag("full")
+class PlantedFeatureBugsTest {
+    private final PlantedBugs bugs = new PlantedBugs(PlantedBugs.FEATURES, FeatureSeedRunner.class, 8, 1_000);
 
     @TestFactory
     @Execution(ExecutionMode.CONCURRENT)

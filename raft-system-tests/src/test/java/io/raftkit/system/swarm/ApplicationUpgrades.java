@@ -1,0 +1,108 @@
+package io.raftkit.system.swarm;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.testkit.simulation.environment.Draw;
+import io.raftkit.testkit.simulation.environment.Machine;
+import io.raftkit.testkit.simulation.observation.FaultKind;
+
+/**
+ * Version 2 changes the logic behind a guard, and with schemas also the types. Its rollout begins under faults or in a
+ * healthy cluster. Under faults, a node may stop with advice. In a healthy cluster none may, and the version must become
+ * active.
+ */
+final class ApplicationUpgrades extends Feature {
+    static final String STOPS_NO_NODE = "Rollout Stops No Node";
+
+    private boolean hasBegun;
+    private boolean isInHealthyCluster;
+
+    ApplicationUpgrades(Swarm swarm) {
+        super(swarm);
+    }
+
+    @Override
+    void begin() {
+        if (swarm.has(FeatureKind.SCHEMAS)) {
+            application.second = Draw.one(
+                    random, Release.FIRST, Release.ADDS_FIELDS, Release.REMOVES_COMMAND, Release.REMOVES_FEATURE);
+            during(30, () -> anyOf(swarm.world().groups()).ifPresent(this::sendChangedCommand));
+        }
+        int inHealthyCluster = Draw.one(random, 0, 0, 1, Integer.MAX_VALUE);
+        swarm.world().machines().all().stream()
+                .skip(inHealthyCluster)
+                .forEach(machine -> during(2, () -> {
+                    if (application.versionOn(machine.id()) == 1) {
+                        swarm.inject(FaultKind.REQUEST, machine.id() + " gets version 2", () -> upgrade(machine));
+                    }
+                }));
+    }
+
+    /** Clients may use a new field too early. As the manual asks, they stop sending a command before it is removed. */
+    private void sendChangedCommand(Group group) {
+        boolean adds = application.second.equals(Release.ADDS_FIELDS);
+        Bytes command = adds
+                ? Release.ADDS_FIELDS.protocol().command(new Release.WithBonus.Post("", 1))
+                : Release.FIRST.protocol().command(new Release.First.Wait("ann"));
+        if (adds || (!hasBegun && group.levels().features() >= Levels.SHAPES)) {
+            group.leader().ifPresent(leader -> group.propose(leader.id(), command, done -> {}));
+        }
+    }
+
+    private void upgrade(Machine machine) {
+        hasBegun = true;
+        swarm.operator.call();
+        application.install(machine.id(), 2);
+        swarm.restart(machine);
+    }
+
+    @Override
+    boolean explains(Replica replica, Throwable failure) {
+        if (VersionRepair.asksForUpgrade(failure)) {
+            return true;
+        }
+        boolean lacksCommand = application.second.codec().equals(Release.REMOVES_COMMAND.codec())
+                && VersionRepair.asksForRollback(failure);
+        replica.group.expect(
+                !lacksCommand || !isInHealthyCluster || !replica.isMember(),
+                STOPS_NO_NODE,
+                () -> replica + " stops, although it has healthy peers. Version 2 has "
+                        + application.second.initial().getClass().getSimpleName() + ": " + failure.getMessage());
+        return lacksCommand;
+    }
+
+    @Override
+    void check() {
+        for (Machine machine : swarm.world().machines().all()) {
+            if (application.versionOn(machine.id()) == 1) {
+                swarm.world().groups().forEach(this::snapshotIfAlone);
+                swarm.world().note(machine.id() + " gets version 2 in a healthy cluster");
+                isInHealthyCluster = true;
+                upgrade(machine);
+                swarm.operator.makeHealthy();
+            }
+        }
+        isInHealthyCluster = false;
+        if (!swarm.has(FeatureKind.HELD_VERSIONS)) {
+            for (Group group : swarm.world().groups()) {
+                swarm.await(
+                        group,
+                        Operator.NO_DEAD_END,
+                        "version 2 does not become active",
+                        () -> group.levels().application() == 2);
+            }
+            swarm.coverage.add(FeatureKind.UPGRADES);
+        }
+    }
+
+    /** The only member of a group has no peer whose snapshot could replace a removed command. */
+    private void snapshotIfAlone(Group group) {
+        if (group.members().size() == 1) {
+            swarm.await(
+                    group,
+                    Operator.NO_DEAD_END,
+                    "a snapshot does not end",
+                    group.leader().orElseThrow().snapshot()::isDone);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.raftkit.system.swarm;
+
+import io.raftkit.RaftNode;
+import io.raftkit.model.Risk;
+import java.util.Optional;
+
+/** What the {@link Operator} does when replicas are reported to differ: "Replicas differ" in OPERATIONS.md. */
+final class DivergenceRepair {
+    /** The members get so many rounds to decide by themselves, before the operator compares their data. */
+    private static final int ROUNDS_UNTIL_COMPARED = 24;
+
+    private final Swarm swarm;
+
+    DivergenceRepair(Swarm swarm) {
+        this.swarm = swarm;
+    }
+
+    /** Whether an alarm may stay, because results vary and the product cannot see that the states are equal. */
+    boolean cannotBeDecided(Group group) {
+        boolean areComparable = !swarm.application.isOnDisk
+                && (swarm.application.isDeclared || !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES));
+        return swarm.has(FeatureKind.VARYING_RESULTS)
+                && !areComparable
+                && swarm.members(group).stream()
+                                .map(Replica::isCorrect)
+                                .distinct()
+                                .count()
+                        == 1;
+    }
+
+    /** Acts on a node that has reported the risk for {@code age} rounds. */
+    void follow(Replica replica, RaftNode node, int age) {
+        if (!replica.isMember() || node.risks().stream().noneMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER)) {
+            return;
+        }
+        boolean isOutvoted = node.health().reason().contains("raftkit member rebuild");
+        if (!swarm.historyOf(replica.group).hasDiverged()) {
+            boolean isTolerable =
+                    swarm.hasFaults() || age < ROUNDS_UNTIL_COMPARED || (!isOutvoted && cannotBeDecided(replica.group));
+            replica.group.expect(
+                    isTolerable,
+                    Operator.NO_FALSE_ALARM,
+                    () -> "all states are equal, but " + replica + (isOutvoted ? " is outvoted: " : " reports ")
+                            + node.risks());
+        } else if (age >= ROUNDS_UNTIL_COMPARED) {
+            decideByData(replica, node);
+        } else if (isOutvoted) {
+            rebuildAsAdvised(replica, node);
+        }
+    }
+
+    private void rebuildAsAdvised(Replica replica, RaftNode node) {
+        boolean wasCorrect = replica.isCorrect();
+        swarm.world().note("the operator rebuilds " + replica + ", as its health advises");
+        var unused = node.rebuildState().thenRun(() -> {
+            swarm.coverage.add(FeatureKind.DIVERGENCE);
+            replica.group.expect(
+                    !wasCorrect
+                            || replica.isCorrect()
+                            || swarm.members(replica.group).stream().anyMatch(Replica::isCorrect),
+                    Operator.NO_HARMFUL_ADVICE,
+                    () -> replica
+                            + " had the last correct state, but was outvoted, and the advised rebuild has replaced it");
+        });
+    }
+
+    /** Accepts a correct state, and rebuilds a wrong one from it. If no correct state is up to date, accepts any. */
+    private void decideByData(Replica replica, RaftNode node) {
+        Optional<Replica> source = swarm.members(replica.group).stream()
+                .filter(member -> member.isCorrect()
+                        && member.node()
+                                .filter(other -> other.status().lastApplied()
+                                        >= node.status().snapshotIndex())
+                                .isPresent())
+                .findFirst();
+        boolean accepts = replica.isCorrect() || source.isEmpty();
+        swarm.world().note("the operator compares the data, and " + (accepts ? "accepts " : "rebuilds ") + replica);
+        var unused = accepts
+                ? node.acceptState()
+                : node.rebuildState(source.orElseThrow().id());
+    }
+}

@@ -1,0 +1,97 @@
+package io.raftkit.system.swarm;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.TimedCommand;
+import io.raftkit.spi.NoSpaceException;
+import io.raftkit.spi.QueryCapture;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The logic of the simulated application in one process. Its state machines differ only in how they keep the state. */
+final class Ledger {
+    /** The text of a command that sets the timer, and of the command that the timer proposes. */
+    static final String SET_TIMER = "set timer";
+
+    private static final String TIMER = "timer";
+
+    final Application application;
+    private final Swarm swarm;
+    private final GroupId group;
+    private final NodeId machine;
+    private final int version;
+    private final String wording;
+    private @Nullable Replica replica;
+
+    Ledger(Swarm swarm, GroupId group, NodeId machine) {
+        this.swarm = swarm;
+        this.application = swarm.application;
+        this.group = group;
+        this.machine = machine;
+        this.version = application.versionOn(machine);
+        this.wording = application.wording.apply(machine);
+    }
+
+    /** A host creates a state machine on the heap before its replica. */
+    Replica replica() {
+        if (replica == null) {
+            replica = swarm.replica(group, machine);
+        }
+        return replica;
+    }
+
+    Books apply(ApplyContext context, Release.Command command, Books before) {
+        swarm.time().work(application.applyNanos);
+        application.onApply.forEach(Runnable::run);
+        int fee = version >= 2 && context.applicationVersion() >= 2 ? 1 : 0;
+        long hash = 31 * before.hash() + command.text().hashCode() + command.bonus() + fee + context.index();
+        long dueAt = before.dueAt();
+        if (command.text().equals(SET_TIMER)) {
+            dueAt = context.timestamp() + Math.floorMod(hash, 8) * TimeUnit.NANOSECONDS.toMillis(swarm.timeout());
+        } else if (command.text().equals(TIMER) && context.timestamp() >= dueAt) {
+            dueAt = 0;
+            context.publish(Bytes.utf8(TIMER));
+            swarm.coverage.add(FeatureKind.TIMERS);
+        }
+        long error = before.error() + (replica().failsNextCommand ? 1 : 0);
+        replica().failsNextCommand = false;
+        Books after = new Books(hash, error, dueAt, command.text());
+        swarm.historyOf(replica().group).applied(replica(), context.index(), before, after);
+        return became(after);
+    }
+
+    void beforeCommit() throws NoSpaceException {
+        application.onCommit.forEach(Runnable::run);
+        if (swarm.hasFaults() && swarm.time().now() < application.stateDiskFullUntil) {
+            throw new NoSpaceException("no space left for the state");
+        }
+    }
+
+    /** Lets the simulation know the new state, and returns it. */
+    Books became(Books books) {
+        replica().books = books;
+        return books;
+    }
+
+    String result(Books books) {
+        return answer(books) + Application.END_OF_COMMON_PART + books.error() + wording;
+    }
+
+    String answer(Books books) {
+        return Long.toHexString(books.hash());
+    }
+
+    Optional<QueryCapture<String>> captureQuery(Books books) {
+        return application.secondStep.apply(replica(), answer(books));
+    }
+
+    <C> Optional<TimedCommand<C>> nextTimer(Books books, Function<String, C> post) {
+        return books.dueAt() == 0
+                ? Optional.empty()
+                : Optional.of(new TimedCommand<>(books.dueAt(), post.apply(TIMER)));
+    }
+}

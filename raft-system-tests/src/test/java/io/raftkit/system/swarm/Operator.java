@@ -1,0 +1,312 @@
+package io.raftkit.system.swarm;
+
+import io.raftkit.RaftNode;
+import io.raftkit.model.NodeHealth.Cause;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Risk;
+import io.raftkit.model.Suffrage;
+import io.raftkit.testkit.simulation.cluster.Extension;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Reads the health and the risks of all nodes once in each election timeout, and does what OPERATIONS.md and the
+ * messages advise for those that last. Checks three invariants:
+ *
+ * <ul>
+ *   <li>No false alarm: each alarm has a cause, and harmless variation is none.
+ *   <li>No dead end: once the faults have ended and the advice is followed, each group becomes healthy.
+ *   <li>No harmful advice: following it never destroys the last correct state. The oracles find lost writes.
+ * </ul>
+ */
+final class Operator {
+    static final String NO_FALSE_ALARM = "No False Alarm";
+    static final String NO_DEAD_END = "No Dead End";
+    static final String NO_HARMFUL_ADVICE = "No Harmful Advice";
+
+    /** The operator acts on a problem whenever it has lasted for so many further rounds. */
+    private static final int ROUNDS_UNTIL_ACTION = 4;
+
+    /** A node gets so many rounds to repair corrupt files, before the operator asks whether it has a source. */
+    private static final int ROUNDS_TO_REPAIR = 24;
+
+    /** Longer than the 30 s for which a node remembers another cluster, on a slow clock. */
+    private static final int MAX_TIMEOUTS_UNTIL_HEALTHY = 500;
+
+    final VersionRepair versions;
+    private final Swarm swarm;
+    private final DivergenceRepair differences;
+
+    /** For each replica, the number of rounds for which it has had each of its present causes and risks. */
+    private final Map<Replica, Map<Enum<?>, Integer>> ages = new HashMap<>();
+
+    private boolean acts;
+    private boolean isNeeded;
+
+    /** Whether machines that are down are started. Otherwise a fault or a feature keeps them down. */
+    private boolean startsMachines;
+
+    Operator(Swarm swarm) {
+        this.swarm = swarm;
+        this.versions = new VersionRepair(swarm);
+        this.differences = new DivergenceRepair(swarm);
+        this.acts = swarm.newRandom().nextBoolean();
+    }
+
+    /** Begins the rounds in the present world. */
+    void watch() {
+        swarm.later(swarm.timeout(), () -> {
+            swarm.world().groups().forEach(group -> swarm.replicas(group).forEach(this::examine));
+            watch();
+        });
+    }
+
+    /** A feature has caused a problem that the cluster need not solve by itself. */
+    void call() {
+        isNeeded = true;
+    }
+
+    void afterFaults(Runnable stopClients) {
+        if (isNeeded) {
+            stopClients.run();
+            makeHealthy();
+        }
+        acts = false;
+    }
+
+    /** Follows the advice until all members of all groups are healthy. */
+    void makeHealthy() {
+        acts = true;
+        startsMachines = true;
+        World world = swarm.world();
+        if (!world.run(
+                MAX_TIMEOUTS_UNTIL_HEALTHY * swarm.timeout(),
+                () -> world.groups().stream().allMatch(this::isHealthy))) {
+            Group group = world.groups().stream()
+                    .filter(each -> !isHealthy(each))
+                    .findFirst()
+                    .orElseThrow();
+            throw group.failure(
+                    NO_DEAD_END, "the advice was followed, but the members are not healthy" + describe(group));
+        }
+        startsMachines = false;
+        acts = false;
+    }
+
+    private boolean isHealthy(Group group) {
+        List<Replica> members = swarm.members(group);
+        return group.leader().isPresent()
+                && group.isSettled()
+                && !members.isEmpty()
+                && members.size() == group.members().size()
+                && members.stream().allMatch(this::isHealthy);
+    }
+
+    private boolean isHealthy(Replica replica) {
+        RaftNode node = replica.node().orElse(null);
+        if (node == null || !node.health().isReady() || replica.machine.faults().hangsForGood()) {
+            return false;
+        }
+        return node.status().lastApplied() >= replica.group.commitIndex()
+                && problemsOf(node).stream().allMatch(problem -> isHarmless(replica, problem));
+    }
+
+    private boolean isHarmless(Replica replica, Enum<?> problem) {
+        if (problem == Cause.REPLICAS_DIFFER || problem == Risk.Kind.REPLICAS_DIFFER) {
+            return differences.cannotBeDecided(replica.group);
+        }
+        return problem == Cause.NONE || (problem instanceof Risk.Kind risk && !risk.isAlarm());
+    }
+
+    private static Set<Enum<?>> problemsOf(RaftNode node) {
+        Set<Enum<?>> problems = new LinkedHashSet<>(List.of(node.health().cause()));
+        node.risks().forEach(risk -> problems.add(risk.kind()));
+        return problems;
+    }
+
+    /** A line for each server of a group. */
+    String describe(Group group) {
+        return "; members " + group.members() + ", " + group.levels() + ", committed " + group.commitIndex()
+                + swarm.replicas(group).stream()
+                        .map(replica -> "\n    " + replica + (replica.isCorrect() ? "" : " (wrong state)") + ": "
+                                + replica.node()
+                                        .map(node -> node.status().role() + ", applied "
+                                                + node.status().lastApplied() + ", "
+                                                + node.health().cause() + " "
+                                                + node.health().reason() + " " + node.risks())
+                                        .orElse("down"))
+                        .collect(Collectors.joining());
+    }
+
+    private void examine(Replica replica) {
+        RaftNode node = replica.node().orElse(null);
+        Map<Enum<?>, Integer> before = ages.getOrDefault(replica, Map.of());
+        Map<Enum<?>, Integer> now = new LinkedHashMap<>();
+        ages.put(replica, now);
+        if (replica.failure != null && acts) {
+            repairStopped(replica, replica.failure);
+        } else if (node == null && startsMachines && isWanted(replica)) {
+            swarm.world().start(replica.id());
+        } else if (node != null) {
+            problemsOf(node).forEach(problem -> now.put(problem, before.getOrDefault(problem, 0) + 1));
+            now.keySet().forEach(swarm.coverage::add);
+            node.risks().forEach(risk -> requireCause(replica, risk));
+            now.forEach((problem, age) -> {
+                if (acts
+                        && age % ROUNDS_UNTIL_ACTION == 0
+                        && replica.node().filter(node::equals).isPresent()) {
+                    if (problem instanceof Cause cause) {
+                        follow(cause, replica, node);
+                    } else {
+                        follow((Risk.Kind) problem, replica, node, age);
+                    }
+                }
+            });
+        }
+    }
+
+    private static boolean isWanted(Replica replica) {
+        return replica.machine.hasEverStarted()
+                || replica.group.servers().stream()
+                        .flatMap(server -> replica.group.node(server).stream())
+                        .anyMatch(node -> node.status().configuration().concerns(replica.id()));
+    }
+
+    private void requireCause(Replica replica, Risk risk) {
+        replica.group.expect(
+                !Swarm.RISKS_OF_FEATURES.contains(risk.kind()) || swarm.explains(replica, risk.kind()),
+                NO_FALSE_ALARM,
+                () -> replica + " reports a risk without a cause: " + risk);
+    }
+
+    private void follow(Cause cause, Replica replica, RaftNode node) {
+        switch (cause) {
+            case LOST_DATA -> readmit(replica);
+            case NOT_A_MEMBER -> {
+                if (node.health().reason().contains(Extension.OLD_VERSION)) {
+                    versions.upgrade(replica.id());
+                } else if (startsMachines
+                        && swarm.world() instanceof ClusterWorld) { // with the present list of members
+                    swarm.restart(replica.machine);
+                }
+            }
+            case LOG_DISK_HUNG -> replaceDisk(replica);
+            // These end by themselves, or with the fault that has caused them.
+            case NONE,
+                    REMOVED,
+                    LOG_DISK_FULL,
+                    STATE_DISK_FULL,
+                    STATE_DISK_HUNG,
+                    STATE_MACHINE_HUNG,
+                    RESTORING,
+                    NO_LEADER,
+                    NO_QUORUM,
+                    BEHIND,
+                    OTHER -> {}
+            // The failure and the risk have the advice.
+            case STOPPED, REPLICAS_DIFFER -> {}
+        }
+    }
+
+    private void follow(Risk.Kind risk, Replica replica, RaftNode node, int age) {
+        switch (risk) {
+            case SNAPSHOTS_FAIL -> {
+                if (node.risks().toString().contains("resume when version 2")) {
+                    versions.continueRollout(replica.group);
+                }
+                var unused = node.snapshot();
+            }
+            case DAMAGE -> repairDamage(replica, age);
+            case REPLICAS_DIFFER -> differences.follow(replica, node, age);
+            case STATE_IN_DOUBT -> {
+                var unused = node.snapshot().thenRun(() -> swarm.later(0, () -> swarm.restart(replica.machine)));
+            }
+            case UPGRADE_STUCK -> versions.continueRollout(replica.group);
+            // Machines that are down are started anyway, and the others end by themselves or are no alarms.
+            case VOTER_GONE, OTHER_CLUSTER, VERSION_HELD, SETUP, CREDENTIALS, OTHER -> {}
+        }
+    }
+
+    /** On hosts, their simulated owner does that. */
+    private void readmit(Replica replica) {
+        if (!(swarm.world() instanceof ClusterWorld standalone)) {
+            return;
+        }
+        replica.group.leader().ifPresent(leader -> {
+            NodeStatus status = leader.status();
+            status.configuration()
+                    .member(replica.id())
+                    .filter(member -> !member.isOf(replica.disk.incarnation()))
+                    .flatMap(member -> leader.newIncarnation(member.id()).map(member::with))
+                    .map(member ->
+                            status.configuration().with(member.isVoter() ? member.with(Suffrage.LEARNER) : member))
+                    .filter(standalone.cluster.faultBudget()::hasIntactMajority)
+                    .ifPresent(target -> standalone
+                            .cluster
+                            .adminRequests()
+                            .change(standalone.cluster.node(leader.id()), target, status.configurationIndex()));
+        });
+    }
+
+    /** Replaces the server if the others can do without it, and otherwise repairs its disk. */
+    private void replaceDisk(Replica replica) {
+        if (replica.machine.faults().hangsForGood()) {
+            swarm.world().note("the operator repairs or replaces the disk of " + replica.id());
+            swarm.world().machines().crash(replica.id());
+            replica.machine.faults().hangForGood(false);
+            if (hasIntactPeer(replica)) {
+                swarm.world().machines().wipeIfTolerable(replica.id());
+            }
+            swarm.world().start(replica.id());
+        }
+    }
+
+    private void repairDamage(Replica replica, int age) {
+        if (age >= ROUNDS_TO_REPAIR && replica.isCorrupt() && !hasIntactPeer(replica)) {
+            restoreFiles(replica);
+            swarm.restart(replica.machine);
+        }
+        replica.ofSnapshot.removeFilesSetAside();
+        replica.ofState.removeFilesSetAside();
+    }
+
+    private boolean hasIntactPeer(Replica replica) {
+        return swarm.members(replica.group).stream()
+                .anyMatch(peer -> !peer.equals(replica)
+                        && !peer.isCorrupt()
+                        && peer.isCorrect()
+                        && peer.node()
+                                .filter(node -> node.health().cause() == Cause.NONE)
+                                .isPresent());
+    }
+
+    /** A stopped node has no code, so its message decides. */
+    private void repairStopped(Replica replica, Throwable failure) {
+        replica.failure = null;
+        String advice = String.valueOf(failure.getMessage());
+        if (VersionRepair.asksForUpgrade(failure)) {
+            versions.upgrade(replica.id());
+        } else if (VersionRepair.asksForRollback(failure)) {
+            if (replica.group.levels().application() < 2) {
+                versions.install(replica.id(), 1);
+            }
+        } else if (replica.isCorrupt() && !hasIntactPeer(replica)) {
+            restoreFiles(replica);
+        } else if (advice.contains("give this server empty directories") && !replica.group.empty(replica.id())) {
+            restoreFiles(replica);
+        }
+        swarm.world().start(replica.id());
+    }
+
+    /** Stands for the advice to restore a backup, which would end the history that the oracles check. */
+    private void restoreFiles(Replica replica) {
+        swarm.world().note("no other member can replace the corrupt files of " + replica + ", so the simulation does");
+        replica.ofSnapshot.replaced();
+        replica.ofState.replaced();
+    }
+}

@@ -1,0 +1,103 @@
+package io.raftkit.system.swarm;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.JsonCodec;
+import io.raftkit.typed.Protocol;
+import io.raftkit.typed.Since;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/**
+ * The types of one release of the simulated application. Each later release changes the first as COMMANDS.md describes.
+ *
+ * @param post creates the command that all releases have
+ */
+record Release<C extends Release.Command, S extends Release.State<S>>(
+        Codec<C> codec, Function<String, C> post, S initial) {
+    /** Has no schemas. */
+    static final Release<First.Post, FirstState> UNTYPED = new Release<>(
+            Codec.of(post -> Bytes.utf8(post.text()), bytes -> new First.Post(bytes.toUtf8())),
+            First.Post::new,
+            new FirstState(Books.EMPTY, ""));
+
+    static final Release<First, FirstState> FIRST =
+            new Release<>(JsonCodec.of(First.class), First.Post::new, UNTYPED.initial);
+
+    /** Adds a field to a command and to the state. */
+    static final Release<WithBonus, StateWithBonus> ADDS_FIELDS = new Release<>(
+            JsonCodec.of(WithBonus.class), text -> new WithBonus.Post(text, 0), new StateWithBonus(Books.EMPTY, "", 0));
+
+    static final Release<WithoutWaiting, FirstState> REMOVES_COMMAND =
+            new Release<>(JsonCodec.of(WithoutWaiting.class), WithoutWaiting.Post::new, UNTYPED.initial);
+
+    /** Removes a command, and its field in the state. */
+    static final Release<WithoutWaiting, StateWithoutWaiting> REMOVES_FEATURE =
+            new Release<>(REMOVES_COMMAND.codec, WithoutWaiting.Post::new, new StateWithoutWaiting(Books.EMPTY));
+
+    interface Command {
+        String text();
+
+        default int bonus() {
+            return 0;
+        }
+    }
+
+    interface State<S> {
+        Books books();
+
+        S after(Command command, Books next);
+    }
+
+    sealed interface First extends Command {
+        record Post(String text) implements First {}
+
+        record Wait(String text) implements First {}
+    }
+
+    sealed interface WithBonus extends Command {
+        record Post(String text, @Since(2) int bonus) implements WithBonus {}
+
+        record Wait(String text) implements WithBonus {}
+    }
+
+    sealed interface WithoutWaiting extends Command {
+        record Post(String text) implements WithoutWaiting {}
+    }
+
+    record FirstState(Books books, String waiting) implements State<FirstState> {
+        @Override
+        public FirstState after(Command command, Books next) {
+            return new FirstState(next, command instanceof First.Wait ? command.text() : "");
+        }
+    }
+
+    record StateWithBonus(
+            Books books, String waiting, @Since(2) long bonuses) implements State<StateWithBonus> {
+        @Override
+        public StateWithBonus after(Command command, Books next) {
+            return new StateWithBonus(
+                    next, command instanceof WithBonus.Wait ? command.text() : "", bonuses + command.bonus());
+        }
+    }
+
+    record StateWithoutWaiting(Books books) implements State<StateWithoutWaiting> {
+        @Override
+        public StateWithoutWaiting after(Command command, Books next) {
+            return new StateWithoutWaiting(next);
+        }
+    }
+
+    Protocol<C, String, String> protocol() {
+        return new Protocol<>(codec, Codec.TEXT, Codec.TEXT);
+    }
+
+    /** Draws a command that every release reads. */
+    Bytes anyPost(RandomGenerator random) {
+        return encodePost(Long.toHexString(random.nextLong()).repeat(random.nextInt(3)));
+    }
+
+    Bytes encodePost(String text) {
+        return protocol().command(post.apply(text));
+    }
+}

@@ -1,0 +1,76 @@
+package io.raftkit.system.swarm;
+
+import io.raftkit.RaftNode;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Snapshot;
+import io.raftkit.testkit.simulation.environment.Machine;
+import io.raftkit.testkit.simulation.observation.DiskContents;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What the simulation knows about the data of one group on one disk. It outlasts the processes that use the disk. */
+final class Replica {
+    final Group group;
+    final Machine machine;
+    final DiskContents disk;
+
+    /** The last state that its state machine has had. */
+    Books books = Books.EMPTY;
+
+    /** Whether it will apply its next command wrongly. */
+    boolean failsNextCommand;
+
+    /** Why its node has last stopped or refused to start; null once the operator has acted on that. */
+    @Nullable
+    Throwable failure;
+
+    /** Whether a state on disk has been committed. */
+    boolean hasStateFile;
+
+    /** The note of its snapshot store. */
+    Bytes note = Bytes.EMPTY;
+
+    final Corruption ofSnapshot = new Corruption("a snapshot");
+    final Corruption ofState = new Corruption("the state");
+
+    /** The snapshot that {@link #ofSnapshot} concerns. */
+    @Nullable
+    Snapshot corruptSnapshot;
+
+    Replica(Group group, Machine machine, DiskContents disk) {
+        this.group = group;
+        this.machine = machine;
+        this.disk = disk;
+    }
+
+    NodeId id() {
+        return machine.id();
+    }
+
+    /** Its running node. */
+    Optional<RaftNode> node() {
+        return group.node(id()).filter(any -> group.disk(id()).incarnation().equals(disk.incarnation()));
+    }
+
+    /** Whether the committed configuration has a member with this disk. */
+    boolean isMember() {
+        return group.configuration()
+                .filter(members -> members.isOf(id(), disk.incarnation()))
+                .isPresent();
+    }
+
+    /** Whether its state is free of wrongly applied commands. */
+    boolean isCorrect() {
+        return books.error() == 0;
+    }
+
+    boolean isCorrupt() {
+        return ofSnapshot.isPresent() || ofState.isPresent();
+    }
+
+    @Override
+    public String toString() {
+        return group.id() + "/" + id();
+    }
+}

@@ -1,0 +1,34 @@
+package io.raftkit.system.swarm;
+
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** The hash of a group's state after each command. Each replica must continue from the state that the others had. */
+final class StateHistory {
+    private final NavigableMap<Long, Long> hashes = new TreeMap<>(Map.of(0L, Books.EMPTY.hash()));
+
+    private boolean hasDiverged;
+
+    /** Whether any replica has had a wrong state. */
+    boolean hasDiverged() {
+        return hasDiverged;
+    }
+
+    /** Begins with the history of another cluster up to an entry. */
+    void inherit(StateHistory former, long lastIndex) {
+        hashes.putAll(former.hashes.headMap(lastIndex, true));
+    }
+
+    void applied(Replica replica, long index, Books before, Books after) {
+        hasDiverged |= after.error() != 0;
+        Map.Entry<Long, Long> previous = Objects.requireNonNull(hashes.lowerEntry(index));
+        replica.group.expect(
+                previous.getValue() == before.hash(),
+                "No Acknowledged Write Lost",
+                () -> replica + " applies entry " + index + " to another state than that after entry "
+                        + previous.getKey());
+        hashes.putIfAbsent(index, after.hash());
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftkit.system.swarm;
+
+import io.raftkit.RaftNode;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** What the {@link Operator} does when a node asks for another version, or for the end of a rollout. */
+final class VersionRepair {
+    private final Swarm swarm;
+    private final Set<Group> confirmed = new HashSet<>();
+
+    VersionRepair(Swarm swarm) {
+        this.swarm = swarm;
+    }
+
+    /** Whether a node has stopped because version 2 is active, and it runs version 1. */
+    static boolean asksForUpgrade(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("start it with the later version");
+    }
+
+    /** Whether a node has stopped at a command that only version 1 reads. */
+    static boolean asksForRollback(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("a version that still reads it");
+    }
+
+    /** Upgrades one more member, or confirms the version once all have it. */
+    void continueRollout(Group group) {
+        group.members().stream()
+                .map(Member::id)
+                .filter(member -> swarm.application.versionOn(member) == 1)
+                .findFirst()
+                .ifPresentOrElse(this::upgrade, () -> group.leader().ifPresent(leader -> confirm(group, leader)));
+    }
+
+    /** Takes snapshots first, so that version 2 need not read the commands that it has removed. */
+    void upgrade(NodeId machine) {
+        if (!swarm.has(FeatureKind.UPGRADES)) {
+            return; // only the feature level differs
+        }
+        CompletableFuture<?>[] snapshots = swarm.world().groups().stream()
+                .flatMap(group -> group.node(machine).stream())
+                .map(node -> node.readIndex().handle((index, failure) -> node).thenCompose(RaftNode::snapshot))
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(snapshots)
+                .whenComplete((done, failure) -> swarm.later(0, () -> install(machine, 2)));
+    }
+
+    void install(NodeId machine, int version) {
+        if (swarm.application.versionOn(machine) != version) {
+            swarm.world().note("the operator installs version " + version + " on " + machine);
+            swarm.application.install(machine, version);
+            swarm.world().stop(machine);
+            swarm.world().start(machine);
+        }
+    }
+
+    void confirm(Group group, RaftNode node) {
+        confirmed.add(group);
+        if (swarm.has(FeatureKind.HELD_VERSIONS)) {
+            var unused = node.confirmVersion(2).thenRun(() -> swarm.coverage.add(FeatureKind.HELD_VERSIONS));
+        }
+    }
+
+    /** Whether the confirmation was ever asked for. */
+    boolean mayBeConfirmed(Group group) {
+        return confirmed.contains(group);
+    }
+}

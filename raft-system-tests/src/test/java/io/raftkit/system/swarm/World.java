@@ -1,0 +1,30 @@
+package io.raftkit.system.swarm;
+
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.testkit.simulation.environment.Machines;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** A simulated cluster of standalone nodes, or a deployment of hosts, as features see it. */
+public interface World {
+    Machines machines();
+
+    /** The groups that exist. A standalone cluster is one group. */
+    List<Group> groups();
+
+    /** The group to which the replica with this name on a machine belongs. It may have been deleted since. */
+    Group groupOn(NodeId machine, GroupId name);
+
+    /** Stops the process of a machine gracefully, if it is up. */
+    void stop(NodeId machine);
+
+    /** Starts the process of a machine, if it is down. */
+    void start(NodeId machine);
+
+    /** Runs the simulation until the condition holds or the time is over, and returns whether it holds. */
+    boolean run(long nanos, BooleanSupplier condition);
+
+    /** Adds a line to the trace. */
+    void note(String what);
+}

@@ -1,0 +1,146 @@
+package io.raftkit.testkit.simulation.host;
+
+import io.raftkit.RaftNode;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.system.swarm.Group;
+import io.raftkit.system.swarm.World;
+import io.raftkit.testkit.simulation.cluster.SimulationFailure;
+import io.raftkit.testkit.simulation.environment.Machines;
+import io.raftkit.testkit.simulation.observation.ClientRequest;
+import io.raftkit.testkit.simulation.observation.DiskContents;
+import io.raftkit.testkit.simulation.observation.Observers;
+import io.raftkit.testkit.simulation.observation.ReadLevel;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** The simulated hosts as a {@link World}. It is in their package because it needs their internals. */
+public final class HostWorld implements World {
+    private final HostMachines machines;
+    private final Deployment deployment;
+
+    public HostWorld(Machines machines) {
+        this.machines = (HostMachines) machines;
+        this.deployment = this.machines.deployment();
+    }
+
+    @Override
+    public Machines machines() {
+        return machines;
+    }
+
+    @Override
+    public List<Group> groups() {
+        return deployment.groups().stream()
+                .<Group>map(group -> new HostedGroup(machines, group))
+                .toList();
+    }
+
+    @Override
+    public Group groupOn(NodeId machine, GroupId name) {
+        return new HostedGroup(
+                machines, deployment.host(machine).replicas().existing(name).group());
+    }
+
+    @Override
+    public void stop(NodeId machine) {
+        SimulatedHost host = deployment.host(machine);
+        if (host.isActive()) {
+            host.stop();
+        } else {
+            host.crash();
+        }
+    }
+
+    @Override
+    public void start(NodeId machine) {
+        deployment.host(machine).start();
+    }
+
+    @Override
+    public boolean run(long nanos, BooleanSupplier condition) {
+        return deployment.run(nanos, condition);
+    }
+
+    @Override
+    public void note(String what) {
+        deployment.note(what);
+    }
+
+    private record HostedGroup(HostMachines machines, SimulatedGroup group) implements Group {
+        @Override
+        public GroupId id() {
+            return group.id();
+        }
+
+        @Override
+        public long commitIndex() {
+            return group.oracles().committedLog().lastIndex();
+        }
+
+        @Override
+        public Optional<Configuration> configuration() {
+            return group.configuration();
+        }
+
+        @Override
+        public boolean isSettled() {
+            return machines.operator().unfinished(group).isEmpty();
+        }
+
+        @Override
+        public List<NodeId> servers() {
+            return List.copyOf(group.replicas().keySet());
+        }
+
+        private SimulatedReplica replica(NodeId server) {
+            return Objects.requireNonNull(group.replicas().get(server));
+        }
+
+        @Override
+        public DiskContents disk(NodeId server) {
+            return replica(server).view().disk();
+        }
+
+        @Override
+        public Optional<RaftNode> node(NodeId server) {
+            return group.node(server).map(ReplicaNode::raft);
+        }
+
+        @Override
+        public Observers observers() {
+            return group.observers();
+        }
+
+        @Override
+        public void propose(NodeId server, Bytes command, Consumer<ClientRequest> whenDone) {
+            ReplicaNode node = group.node(server).orElseThrow();
+            node.propose(command, node.raft()::propose, whenDone);
+        }
+
+        @Override
+        public void query(NodeId server, Consumer<ClientRequest> whenDone) {
+            group.node(server).orElseThrow().query(Bytes.EMPTY, ReadLevel.LINEARIZABLE, whenDone);
+        }
+
+        @Override
+        public boolean empty(NodeId server) {
+            boolean isTolerable =
+                    machines.operator().isFree(group) && group.replicas().size() >= 3;
+            if (isTolerable) {
+                machines.operator().replace(replica(server));
+            }
+            return isTolerable;
+        }
+
+        @Override
+        public SimulationFailure failure(String property, String finding) {
+            return machines.deployment().failure(group, property, finding, null);
+        }
+    }
+}
