@@ -16,14 +16,18 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.recovery.Survivor;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogStore.Context;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -208,7 +212,7 @@ final class RecoverySteps {
     }
 
     /** Lets {@link Survivor} wait for no write: in virtual time, the host's disk loop runs on the same thread. */
-    private static final class DurableAtClose implements LogStore {
+    private static final class DurableAtClose implements LogStore, RiskSource, Verifiable {
         private final LogStore log;
         private final List<CompletableFuture<Void>> writes = new ArrayList<>();
 
@@ -249,6 +253,16 @@ final class RecoverySteps {
         @Override
         public boolean isDurable() {
             return log.isDurable();
+        }
+
+        @Override
+        public List<Risk> risks() {
+            return RiskSource.of(log);
+        }
+
+        @Override
+        public Verifier verifier() {
+            return Verifiable.of(log);
         }
 
         @Override

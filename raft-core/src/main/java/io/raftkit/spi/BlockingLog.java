@@ -24,6 +24,9 @@ import java.util.OptionalLong;
  * <p>A change that finds no space may throw {@link NoSpaceException} if it leaves the log as it was: the store then
  * waits for space and makes the same call again. After any other exception from a method that changes the log, or from
  * {@link #sync}, the store calls nothing but {@link #read} and {@link #close}.
+ *
+ * <p>A log may also implement {@link RiskSource} and {@link Verifiable}. Their methods, and those of the verifier, are
+ * called from other threads while any method of the log runs.
  */
 public interface BlockingLog extends AutoCloseable {
     /**

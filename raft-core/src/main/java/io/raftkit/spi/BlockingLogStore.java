@@ -30,7 +30,7 @@ import java.util.concurrent.CompletionStage;
  * RaftNode node = RaftNode.builder().log(new BlockingLogStore(new MyLog(directory))) ...
  * }</pre>
  */
-public final class BlockingLogStore implements LogStore, RiskSource {
+public final class BlockingLogStore implements LogStore, RiskSource, Verifiable {
     private final WriteQueue queue;
     private final GuardedLog log;
     private final DiskWorker worker;
@@ -92,6 +92,11 @@ public final class BlockingLogStore implements LogStore, RiskSource {
     @Override
     public List<Risk> risks() {
         return log.risks();
+    }
+
+    @Override
+    public Verifier verifier() {
+        return log.verifier();
     }
 
     /**

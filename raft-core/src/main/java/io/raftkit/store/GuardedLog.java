@@ -10,6 +10,8 @@ import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogStore.Context;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its lock guards the content of the log. It is held while the log changes, but not while it syncs, and by readers
  * unless the log allows concurrent reads. Only {@link #read} may be called without the lock of the {@link DiskWorker}.
  */
-public final class GuardedLog implements RiskSource {
+public final class GuardedLog implements RiskSource, Verifiable {
     private final ReentrantLock content = new ReentrantLock();
     private final BlockingLog log;
     private final LogSpace space;
@@ -130,5 +132,10 @@ public final class GuardedLog implements RiskSource {
     @Override
     public List<Risk> risks() {
         return RiskSource.of(log);
+    }
+
+    @Override
+    public Verifier verifier() {
+        return Verifiable.of(log);
     }
 }

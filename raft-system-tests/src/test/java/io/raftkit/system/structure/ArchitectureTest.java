@@ -86,7 +86,7 @@ class ArchitectureTest {
             type -> !GENERATED.matcher(type.getName()).matches()
                     && !type.getSimpleName().equals("package-info"));
 
-    private static final JavaClasses OURS = ALL.that(HAND_WRITTEN);
+    static final JavaClasses OURS = ALL.that(HAND_WRITTEN);
 
     private static final JavaClasses LIBRARIES = OURS.that(not(EXAMPLES.within().or(BENCH.within())));
 

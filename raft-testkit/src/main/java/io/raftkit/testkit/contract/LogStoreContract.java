@@ -81,6 +81,15 @@ public abstract class LogStoreContract extends RunnerCheck {
         return false;
     }
 
+    /**
+     * Ends the connections of the store that is open in {@code directory}, as a restart of its database does, and
+     * returns true. When it returns, their locks must be released, and the database must accept new connections. The
+     * store may then fail or reconnect. By default, returns false, which skips that test.
+     */
+    protected boolean breakStoreConnection(Path directory) throws Exception {
+        return false;
+    }
+
     final CrashFileSystem emptyDisk() {
         return imitatesWindows() ? CrashFileSystem.likeWindows() : CrashFileSystem.create();
     }
@@ -456,39 +465,12 @@ public abstract class LogStoreContract extends RunnerCheck {
     @Test
     public final void randomHistoriesLeaveWhatAListWouldHold() {
         for (int seed = 0; seed < HISTORIES; seed++) {
-            playRandomHistory(newLog(), seed, STEPS);
+            RandomLogOperations.play(newLog(), seed, STEPS);
         }
     }
 
-    /** Performs random operations drawn from {@code seed}, and checks reads after each. */
-    private static void playRandomHistory(LogStoreUnderTest log, long seed, int steps) {
-        SplittableRandom random = new SplittableRandom(seed);
-        RandomLogOperations operations = new RandomLogOperations(random.split());
-        for (int step = 0; step < steps; step++) {
-            String when = "seed " + seed + ", step " + step;
-            step(log, operations, random, when);
-            if (random.nextInt(12) == 0) {
-                log.close();
-                var unused = log.open(when + ", after closing and opening");
-            }
-        }
-        log.close();
-    }
-
-    private static void step(
-            LogStoreUnderTest log, RandomLogOperations operations, SplittableRandom random, String when) {
-        LogOperation next = operations.next(log.current(), log.floor());
-        if (next instanceof LogOperation.Compact) {
-            log.runDiskLoop();
-        }
-        var unused = log.perform(next);
-        log.checkReads(when);
-        if (random.nextBoolean()) {
-            log.loop().runNext();
-        } else if (random.nextBoolean()) {
-            log.runDiskLoop();
-        }
-        log.checkOrder();
-        log.checkReads(when);
+    @Test
+    void aBrokenConnectionLosesNoAcknowledgedWrite() throws Exception {
+        new LogConnectionChecks(this).run();
     }
 }

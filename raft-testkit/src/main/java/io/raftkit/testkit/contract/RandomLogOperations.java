@@ -9,6 +9,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.spi.LogWrite;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
@@ -72,5 +73,37 @@ final class RandomLogOperations {
         random.nextBytes(payload);
         EntryType type = random.nextInt(10) == 0 ? EntryType.CONFIGURATION : EntryType.COMMAND;
         return LogEntry.of(new LogId(term, index), type, 1000 + index, Bytes.wrap(payload));
+    }
+
+    /** Performs random operations drawn from {@code seed}, and checks reads after each. */
+    static void play(LogStoreUnderTest log, long seed, int steps) {
+        SplittableRandom random = new SplittableRandom(seed);
+        RandomLogOperations operations = new RandomLogOperations(random.split());
+        for (int step = 0; step < steps; step++) {
+            String when = "seed " + seed + ", step " + step;
+            step(log, operations, random, when);
+            if (random.nextInt(12) == 0) {
+                log.close();
+                var unused = log.open(when + ", after closing and opening");
+            }
+        }
+        log.close();
+    }
+
+    private static void step(
+            LogStoreUnderTest log, RandomLogOperations operations, SplittableRandom random, String when) {
+        LogOperation next = operations.next(log.current(), log.floor());
+        if (next instanceof LogOperation.Compact) {
+            log.runDiskLoop();
+        }
+        var unused = log.perform(next);
+        log.checkReads(when);
+        if (random.nextBoolean()) {
+            log.loop().runNext();
+        } else if (random.nextBoolean()) {
+            log.runDiskLoop();
+        }
+        log.checkOrder();
+        log.checkReads(when);
     }
 }

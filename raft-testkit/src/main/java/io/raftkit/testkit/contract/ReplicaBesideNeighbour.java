@@ -9,9 +9,13 @@ import io.raftkit.model.HardState;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * One replica of a {@link SharedLog} as a store of its own, so that the contracts for stores apply to it. With each of
  * its changes, another replica appends, truncates, compacts or resets its log.
  */
-final class ReplicaBesideNeighbour implements LogStore {
+final class ReplicaBesideNeighbour implements LogStore, RiskSource, Verifiable {
     private static final GroupId NEIGHBOUR = GroupId.of("neighbour");
     private static final int ENTRIES_PER_WRITE = 3;
 
@@ -123,6 +127,16 @@ final class ReplicaBesideNeighbour implements LogStore {
     @Override
     public boolean isDurable() {
         return replica == null ? shared.isDurable() : replica.isDurable();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return RiskSource.of(replica);
+    }
+
+    @Override
+    public Verifier verifier() {
+        return Verifiable.of(replica());
     }
 
     @Override

@@ -74,6 +74,15 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
         return 2;
     }
 
+    /**
+     * Ends the connections of the open store, as a restart of its database does, and returns true. When it returns,
+     * their locks must be released, and the database must accept new connections. By default, returns false, which
+     * skips that test.
+     */
+    protected boolean breakStoreConnection() throws Exception {
+        return false;
+    }
+
     @Override
     List<String> gapsOfContract() {
         return List.of(
@@ -384,6 +393,11 @@ public abstract class SnapshotStoreContract extends ReceivingContract {
     @Test
     void snapshotsBeforeAnIndexAreDeleted() throws IOException {
         new OptionalSnapshotChecks(this).checkDeletion();
+    }
+
+    @Test
+    void snapshotsContinueAfterABrokenConnection() throws Exception {
+        new SnapshotConnectionChecks(this).run();
     }
 
     private ExpectedSnapshot take(long index, int length) {

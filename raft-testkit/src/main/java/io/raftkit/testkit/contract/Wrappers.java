@@ -62,7 +62,7 @@ public final class Wrappers {
                 return defaults;
             }
             Stream<String> ofInterfaces = OPTIONAL_INTERFACES.stream()
-                    .filter(type -> type.isInstance(inner) && !type.isInstance(outer))
+                    .filter(type -> offers(inner, type) && !type.isInstance(outer))
                     .flatMap(type -> Stream.of(type.getMethods()))
                     .filter(method -> Modifier.isAbstract(method.getModifiers()))
                     .map(Method::getName);
@@ -126,6 +126,24 @@ public final class Wrappers {
             }
         }
         return found;
+    }
+
+    /** A {@link BlockingLogStore} has a verifier to lose only if its log has one. */
+    private static boolean offers(Object adapter, Class<?> type) {
+        return type == Verifiable.class && adapter instanceof BlockingLogStore
+                ? blockingLogOf(adapter).filter(type::isInstance).isPresent()
+                : type.isInstance(adapter);
+    }
+
+    /** The log in a {@link BlockingLogStore}; empty for another store, or if its fields are not accessible. */
+    static Optional<BlockingLog> blockingLogOf(Object store) {
+        return Stream.of(store)
+                .filter(BlockingLogStore.class::isInstance)
+                .flatMap(outer -> fieldsOf(outer).stream())
+                .flatMap(part -> fieldsOf(part).stream())
+                .filter(BlockingLog.class::isInstance)
+                .map(BlockingLog.class::cast)
+                .findFirst();
     }
 
     private static boolean isOfTheContracts(Object wrapper) {
