@@ -77,6 +77,7 @@ final class ExportCommand implements Callable<Integer> {
         if (newest.isPresent()) {
             return copy(newest.get(), Files.isDirectory(log) ? List.of(LATER_WRITES) : List.of());
         }
+        ServerDirectory.refuseCustomStores(data);
         if (!Files.isDirectory(log)) {
             throw new IOException("there is no complete snapshot in " + directory + ", and no log in " + data);
         }
@@ -91,6 +92,7 @@ final class ExportCommand implements Callable<Integer> {
         SnapshotWork.requireNew(file);
         Optional<Path> newest = Files.isDirectory(directory) ? SnapshotArchive.newest(directory) : Optional.empty();
         if (newest.isEmpty()) {
+            ServerDirectory.refuseCustomStores(Objects.requireNonNull(directory.getParent()));
             throw new IOException("group " + name + " has no snapshot in " + data + ": start the host, and use"
                     + " 'raftkit backup --group " + name + "'");
         }

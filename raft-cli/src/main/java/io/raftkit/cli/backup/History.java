@@ -51,6 +51,7 @@ final class History {
     History(Path data, @Nullable GroupId group, @Nullable Path elsewhere, Consumer<String> notes) throws IOException {
         this.data = data;
         this.notes = notes;
+        ServerDirectory.refuseCustomStores(data);
         boolean isOfHost = StoppedReplica.isHost(data);
         if (isOfHost && group == null) {
             throw new BadInputException(data + " belongs to a host of groups: name one with --group");

@@ -50,7 +50,8 @@ final class StoppedReplica implements StoppedServer.Stores {
     static void requireEntriesIn(Path directory, LogReport report) {
         if (report.shape().hardState().term() == Long.MAX_VALUE) { // how a host marks such a group
             throw new BadInputException("group " + report.owner().group() + " has a log of its own, which is not in "
-                    + directory + ": name that log's data directory with --data");
+                    + directory + ": name that log's data directory with --data. This command cannot read custom"
+                    + " stores");
         }
     }
 

@@ -2,6 +2,7 @@ package io.raftkit.cli.inspect;
 
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.model.GroupId;
+import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.StoredBatch;
@@ -34,7 +35,7 @@ final class LogOptions {
     }
 
     /** Whether the options select the log of a host, and none of its groups. */
-    boolean isWholeHost() {
+    boolean isWholeHost() throws IOException {
         return group == null && LogInspection.isShared(log());
     }
 
@@ -84,7 +85,8 @@ final class LogOptions {
     }
 
     /** The directory of the log. */
-    Path log() {
+    Path log() throws IOException {
+        ServerDirectory.refuseCustomStores(data);
         Path ofServer = data.resolve("log");
         return Files.isDirectory(ofServer) ? ofServer : data;
     }

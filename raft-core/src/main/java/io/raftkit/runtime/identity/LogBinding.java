@@ -41,6 +41,11 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
         return read(file()).map(text -> text.replace(DEFAULT, ""));
     }
 
+    /** Whether the file names another log than the default one. */
+    public boolean namesCustomLog() {
+        return read(file()).filter(text -> !text.endsWith(DEFAULT)).isPresent();
+    }
+
     /** The file in which the default log names its incarnation; empty if the directory has no such log. */
     public Optional<String> identityOfDefaultLog() {
         Path log = directory.resolve("log");
@@ -66,7 +71,7 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
      */
     public LogBinding ofDefaultLog(boolean hasOthers) {
         if (recorded().isPresent() && identityOfDefaultLog().isEmpty()) {
-            if (!hasOthers || !read(file()).orElse("").endsWith(DEFAULT)) {
+            if (!hasOthers || namesCustomLog()) {
                 throw mismatch("there is no log in " + directory.resolve("log"));
             }
             try {

@@ -431,6 +431,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
      * @throws BadInputException if there is no server's data, or it is in use
      */
     public static ServerDirectory openStopped(Path path) throws IOException {
+        refuseCustomStores(path);
         boolean isUnfinished =
                 Files.exists(path.resolve(OWNER)) && ownerIn(path).equals(UNFINISHED);
         if (isUnfinished || !Files.isDirectory(path.resolve("log"))) {
@@ -441,6 +442,28 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
                     + " a group up from a running host, and restore it there");
         }
         return new ServerDirectory(path, lock(path));
+    }
+
+    /**
+     * For commands that read only the default stores.
+     *
+     * @throws BadInputException if a server or a group has used the directory with another log
+     */
+    public static void refuseCustomStores(Path path) throws IOException {
+        LogBinding binding = new LogBinding(path);
+        String owner = Files.isRegularFile(path.resolve(OWNER)) ? ownerIn(path) : "";
+        if (owner.equals(UNFINISHED)
+                || binding.identityOfDefaultLog().isPresent()
+                || Files.exists(path.resolve("identity"))) {
+            return;
+        }
+        // Hosts, and releases before 0.4.0, do not record the kind of their log.
+        boolean isUnknown = binding.recorded().isEmpty() && isOfServer(owner) && !Files.exists(path.resolve("log"));
+        if (binding.namesCustomLog() || isUnknown) {
+            throw new BadInputException(path + (isUnknown ? " has lost its log, or" : "") + " uses custom stores,"
+                    + " which this command cannot read. Use 'raftkit backup' on the running server, or open the stores"
+                    + " in your program with the classes of io.raftkit.recovery");
+        }
     }
 
     /** Returns the report, unless it is of the outdated or unfinished copy that a move has left. */

@@ -7,6 +7,7 @@ import io.raftkit.GroupBuilder;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.StateMachines;
+import io.raftkit.cli.Main;
 import io.raftkit.error.StorageException;
 import io.raftkit.examples.demo.FreePorts;
 import io.raftkit.examples.jdbc.Sqlite;
@@ -24,6 +25,8 @@ import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.storage.mapdb.MapDbSharedLog;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -190,6 +193,46 @@ class OwnStoresIT {
         assertThatThrownBy(() -> host(group -> {})).hasMessageContaining("the host's log is empty");
         Files.delete(servers.directory(0).resolve("groups/host"));
         assertThat(host(group -> {}).stored()).isEmpty();
+    }
+
+    @Test
+    void offlineCommandsSayThatTheStoresAreCustom() throws IOException {
+        Servers.serving(start(servers.onSqlite(0)));
+        servers.close();
+        Path data = servers.directory(0);
+
+        assertThat(offlineErrors(data)).allMatch(error -> error.contains(data + " uses custom stores"));
+
+        Files.delete(data.resolve(".log-incarnation")); // as before 0.4.0
+        assertThat(offlineErrors(data)).allMatch(error -> error.contains("has lost its log, or uses custom stores"));
+    }
+
+    @Test
+    void offlineCommandsDoNotTakeMissingDataForCustomStores() throws IOException {
+        start(servers.builder(0));
+        servers.close();
+        ServerDirectory.delete(servers.directory(0).resolve("log"));
+
+        assertThat(offlineErrors(servers.directory(0))).noneMatch(error -> error.contains("custom stores"));
+        assertThat(offlineErrors(root)).noneMatch(error -> error.contains("custom stores"));
+    }
+
+    private List<String> offlineErrors(Path data) {
+        String option = "--data=" + data;
+        return List.of(
+                errorOf("storage", "verify", option),
+                errorOf("storage", "stats", option),
+                errorOf("storage", "dump", option),
+                errorOf("snapshot", "export", "--file=" + root.resolve("export.raft"), option),
+                errorOf("recover", option),
+                errorOf("recover", "--until=1", option));
+    }
+
+    private static String errorOf(String... arguments) {
+        StringWriter error = new StringWriter();
+        int status = Main.commandLine().setErr(new PrintWriter(error)).execute(arguments);
+        assertThat(status).as(error.toString()).isOne();
+        return error.toString();
     }
 
     private RaftHost host(Consumer<GroupBuilder> stores) {
