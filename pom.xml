@@ -106,6 +106,7 @@
     <zstd.version>1.5.7-14</zstd.version>
     <h2.version>2.3.232</h2.version>
     <sqlite.version>3.53.4.0</sqlite.version>
+    <postgresql.version>42.7.13</postgresql.version>
   </properties>
 
   <dependencyManagement>
@@ -201,6 +202,11 @@
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
         <version>${sqlite.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>

@@ -61,6 +61,17 @@
       <artifactId>sqlite-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion> <!-- only annotations -->
+          <groupId>org.checkerframework</groupId>
+          <artifactId>checker-qual</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency> <!-- the store of MvStoreScores, an example in the docs -->
       <groupId>com.h2database</groupId>
       <artifactId>h2-mvstore</artifactId>

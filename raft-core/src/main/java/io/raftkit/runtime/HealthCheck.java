@@ -200,7 +200,8 @@ final class HealthCheck {
             String what = "has no disk space for its log: while it leads, it refuses commands";
             problems.add(problem(Cause.LOG_DISK_FULL, false, what));
         } else if (!stalls.log().isZero()) {
-            String what = "has waited " + text(stalls.log()) + " for a write to its log: the disk hangs";
+            String what = "has waited " + text(stalls.log()) + " for a write to its log: the disk hangs, or a custom"
+                    + " store waits for its connection";
             problems.add(problem(Cause.LOG_DISK_HUNG, false, what));
         }
         String failure = availability.stateCommitFailure();

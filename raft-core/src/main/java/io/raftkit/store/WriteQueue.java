@@ -208,7 +208,7 @@ public final class WriteQueue {
         failWith(
                 new StorageException(
                         "the log failed and takes no more writes: " + DiskSpace.explain(cause)
-                                + ". Repair the disk or free space on it, then start the node again",
+                                + ". Fix that cause, then start the node again",
                         cause),
                 taken);
     }

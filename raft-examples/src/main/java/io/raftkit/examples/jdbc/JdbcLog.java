@@ -10,49 +10,52 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLog;
+import io.raftkit.spi.RiskSource;
 import java.io.IOException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * An example of a log in a database. All changes between two syncs are one transaction.
  *
  * <pre>
- *   raft_log_owner   one row: group and node
+ *   raft_log_owner   one row: group, node, and the version that a new connection must find
  *   raft_log_head    one row: incarnation, term and vote, and the base, which is the entry before the first
  *   raft_log_entry   a row for each entry, as {@link LogEntry#record}, which includes a checksum
  * </pre>
  *
- * <p>Every failure of a change stops the node, also a full disk or a lost connection: the transaction is lost then.
+ * <p>A connection that is lost between transactions is replaced, see {@link Sql}. Any failure within a transaction
+ * stops the node, also a full disk.
  */
-public final class JdbcLog implements BlockingLog {
+public final class JdbcLog implements BlockingLog, RiskSource {
     private final Database database;
     private final Sql sql;
 
     /** A log that connects when it is recovered. Wrap it in a {@link io.raftkit.spi.BlockingLogStore}. */
     public JdbcLog(Database database) {
         this.database = database;
-        this.sql = new Sql(database);
+        this.sql = new Sql(database, "raft_log_owner");
     }
 
     @Override
     public RecoveredLog recover(GroupId group, NodeId self) throws IOException {
-        sql.connect("raft_log_owner", group, self);
-        sql.useTransactions();
+        sql.claim(group, self);
         createIfNew();
         RecoveredLog.Scan log =
                 sql.list("SELECT * FROM raft_log_head", JdbcLog::head).get(0);
-        sql.scan("SELECT * FROM raft_log_entry ORDER BY log_index", row -> {
-            log.append(entry(row, log.lastIndex() + 1));
-            return true;
+        RecoveredLog recovered = sql.query("SELECT * FROM raft_log_entry ORDER BY log_index", rows -> {
+            while (rows.next()) {
+                log.append(entry(rows, log.lastIndex() + 1));
+            }
+            return log.finish();
         });
         sql.commit();
-        return log.finish();
+        return recovered;
     }
 
     private void createIfNew() throws IOException {
@@ -90,7 +93,7 @@ public final class JdbcLog implements BlockingLog {
     /** Uses a batch: one statement for all rows would exceed the database's limit of parameters. */
     @Override
     public void append(List<LogEntry> entries) throws IOException {
-        sql.run("INSERT INTO raft_log_entry VALUES (?, ?)", insert -> {
+        sql.change("INSERT INTO raft_log_entry VALUES (?, ?)", insert -> {
             for (LogEntry entry : entries) {
                 insert.setLong(1, entry.index());
                 insert.setBytes(2, entry.record().toByteArray());
@@ -124,21 +127,23 @@ public final class JdbcLog implements BlockingLog {
 
     @Override
     public List<LogEntry> read(long after, long upTo, long maxBytes) throws IOException {
+        String range = "SELECT * FROM raft_log_entry WHERE log_index > ? AND log_index <= ? ORDER BY log_index";
+        return sql.query(range, rows -> entries(rows, after + 1, maxBytes), after, upTo);
+    }
+
+    private List<LogEntry> entries(ResultSet rows, long first, long maxBytes) throws SQLException {
         List<LogEntry> entries = new ArrayList<>();
-        AtomicLong bytes = new AtomicLong();
-        Sql.Call<ResultSet, Boolean> addIfItFits = row -> {
-            if (entries.isEmpty() && row.getLong("log_index") != after + 1) {
-                return false; // compacted
+        long bytes = 0;
+        while ((bytes <= maxBytes || entries.isEmpty()) && rows.next()) {
+            if (entries.isEmpty() && rows.getLong("log_index") != first) {
+                break; // compacted
             }
-            LogEntry entry = entry(row, after + 1 + entries.size());
-            boolean fits = bytes.addAndGet(entry.sizeBytes()) <= maxBytes;
-            if (fits || entries.isEmpty()) {
+            LogEntry entry = entry(rows, first + entries.size());
+            bytes += entry.sizeBytes();
+            if (bytes <= maxBytes || entries.isEmpty()) {
                 entries.add(entry);
             }
-            return fits;
-        };
-        String range = "SELECT * FROM raft_log_entry WHERE log_index > ? AND log_index <= ? ORDER BY log_index";
-        sql.scan(range, addIfItFits, after, upTo);
+        }
         return entries;
     }
 
@@ -161,6 +166,11 @@ public final class JdbcLog implements BlockingLog {
     @Override
     public void sync() throws IOException {
         sql.commit();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return sql.risks();
     }
 
     @Override

@@ -5,15 +5,16 @@ import io.raftkit.model.CorruptRecordException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.Writer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * An example of a snapshot store in a database. It keeps the last two snapshots.
  *
  * <pre>
- *   raft_snapshot_owner   one row: group and node
+ *   raft_snapshot_owner   one row: group, node, and the version that a new connection must find
  *   raft_snapshot_piece   the states, in rows of up to 1 MiB, so that none has to fit into the heap
  *   raft_snapshot         {@link Snapshot#encode} and the node's incarnation, inserted after the last piece:
  *                         this commits the snapshot
@@ -40,9 +41,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Each statement is a transaction of its own, so writers and readers can share a connection. Each attempt has a new
  * id, so a piece that is being read is never replaced. An interrupted transfer from another node starts again from
- * zero.
+ * zero. A lost connection is replaced, see {@link Sql}; it fails at most the call that was committing.
  */
-public final class JdbcSnapshots implements SnapshotStore {
+public final class JdbcSnapshots implements SnapshotStore, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(JdbcSnapshots.class);
     private static final int KEPT = 2;
     private static final int PIECE_BYTES = 1 << 20;
@@ -61,24 +62,25 @@ public final class JdbcSnapshots implements SnapshotStore {
     /** A store that connects when it is claimed. */
     public JdbcSnapshots(Database database) {
         this.database = database;
-        this.sql = new Sql(database);
+        this.sql = new Sql(database, "raft_snapshot_owner");
     }
 
     @Override
     public synchronized void claim(GroupId group, NodeId node) throws IOException {
-        sql.connect("raft_snapshot_owner", group, node);
-        sql.update("""
+        sql.claim(group, node);
+        sql.updateAndCommit("""
                 CREATE TABLE IF NOT EXISTS raft_snapshot (
                     id BIGINT PRIMARY KEY,
                     description %s NOT NULL,
                     incarnation VARCHAR(36) NOT NULL)""".formatted(database.bytesType()));
-        sql.update("""
+        sql.updateAndCommit("""
                 CREATE TABLE IF NOT EXISTS raft_snapshot_piece (
                     id BIGINT NOT NULL,
                     first_byte BIGINT NOT NULL,
                     content %s NOT NULL,
                     PRIMARY KEY (id, first_byte))""".formatted(database.bytesType()));
-        sql.update("CREATE TABLE IF NOT EXISTS raft_snapshot_note (content " + database.bytesType() + " NOT NULL)");
+        sql.updateAndCommit(
+                "CREATE TABLE IF NOT EXISTS raft_snapshot_note (content " + database.bytesType() + " NOT NULL)");
         lastId = ids().stream().max(Long::compare).orElse(0L);
     }
 
@@ -133,20 +135,23 @@ public final class JdbcSnapshots implements SnapshotStore {
     @Override
     public synchronized void saveNote(Bytes note) throws IOException {
         Object content = note.toByteArray();
-        if (sql.update("UPDATE raft_snapshot_note SET content = ?", content) == 0) {
-            sql.update("INSERT INTO raft_snapshot_note VALUES (?)", content);
+        if (sql.updateAndCommit("UPDATE raft_snapshot_note SET content = ?", content) == 0) {
+            sql.updateAndCommit("INSERT INTO raft_snapshot_note VALUES (?)", content);
         }
     }
 
     /** The next {@link #begin} deletes the pieces of open writers, as after a crash. */
     @Override
-    public synchronized void close() {
-        writing.clear();
-        try {
-            sql.close();
-        } catch (IOException e) {
-            LOG.warn("{} could not be closed: {}", database, e.toString());
+    public void close() {
+        sql.close(); // first: a call that waits for the database holds the monitor
+        synchronized (this) {
+            writing.clear();
         }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return sql.risks();
     }
 
     private Stored find(Snapshot snapshot) throws IOException {
@@ -186,8 +191,9 @@ public final class JdbcSnapshots implements SnapshotStore {
     }
 
     private void delete(long id) throws IOException {
-        sql.update("DELETE FROM raft_snapshot WHERE id = ?", id); // first: there must be none without its state
-        sql.update("DELETE FROM raft_snapshot_piece WHERE id = ?", id);
+        sql.updateAndCommit(
+                "DELETE FROM raft_snapshot WHERE id = ?", id); // first: there must be none without its state
+        sql.updateAndCommit("DELETE FROM raft_snapshot_piece WHERE id = ?", id);
     }
 
     private List<Long> ids() throws IOException {
@@ -199,7 +205,7 @@ public final class JdbcSnapshots implements SnapshotStore {
             throw new IOException("the writer of the snapshot at " + snapshot.lastIncluded() + " is closed");
         }
         byte[] description = snapshot.encode().toByteArray();
-        sql.update("INSERT INTO raft_snapshot VALUES (?, ?, ?)", id, description, incarnation.toString());
+        sql.updateAndCommit("INSERT INTO raft_snapshot VALUES (?, ?, ?)", id, description, incarnation.toString());
         endAttempt(id);
     }
 
@@ -274,7 +280,7 @@ public final class JdbcSnapshots implements SnapshotStore {
         void insertPiece() throws IOException {
             byte[] content = piece.toByteArray();
             if (content.length > 0) {
-                sql.update("INSERT INTO raft_snapshot_piece VALUES (?, ?, ?)", id, inserted, content);
+                sql.updateAndCommit("INSERT INTO raft_snapshot_piece VALUES (?, ?, ?)", id, inserted, content);
                 crc.update(content);
                 inserted += content.length;
                 piece.reset();
