@@ -10,33 +10,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The last step of docs/ADAPTERS.md, in a project outside the checkout that has only the installed modules. */
+/** The listings of docs/ADAPTERS.md, in a project outside the checkout that has only the installed modules. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
 class OwnAdapterBenchmarkIT {
     private static final Path ROOT = Path.of("").toAbsolutePath().resolveSibling(".");
-    private static final String MODEL = "raft-examples/src/main/java/io/raftkit/examples/";
-    private static final List<String> COPIED = List.of(
-            "filelog/FileLog.java",
-            "filelog/FileSnapshots.java",
-            "jdbc/Database.java",
-            "jdbc/JdbcLog.java",
-            "jdbc/JdbcSnapshots.java",
-            "jdbc/Sql.java",
-            "jdbc/Sqlite.java");
     private static final String PACKAGE = "package com.example;\n";
-
-    /** The tutorial's project has other modules. */
-    private static final Pattern DEPENDENCIES =
-            Pattern.compile("(?s)(</dependencyManagement>\\s*<dependencies>).*?(</dependencies>)");
-
-    private static final String CORE =
-            "<dependency><groupId>io.raftkit</groupId><artifactId>raft-core</artifactId></dependency>";
+    private static final String SMALLEST = "The smallest complete adapter";
+    private static final String BENCHMARK = "Benchmark it";
 
     /** Without a version, Maven would take the newest. */
     private static final String EXEC = "<plugin><groupId>org.codehaus.mojo</groupId>"
@@ -45,22 +32,34 @@ class OwnAdapterBenchmarkIT {
     /** Shortens the run. Without a warm-up, the first request of a cold JVM can take all of the measured second. */
     private static final String BRIEFLY = " -wi 1 -w 1 -i 1 -r 1 -jvmArgsAppend -XX:TieredStopAtLevel=1 -rf json";
 
+    /** Shows that the POM runs tests. The module of the examples runs all of them. */
+    private static final String SOME_TESTS = "test -Dtest=SimpleLogTest#termAndVote*,SqliteTest";
+
+    @Test
+    void theSmallestAdapterIsTheTestedOne() throws IOException {
+        String source = Files.readString(
+                ROOT.resolve("raft-examples/src/main/java/io/raftkit/examples/filelog/SimpleLog.java"));
+
+        assertThat(listing(SMALLEST, "java")).endsWith(source.substring(source.indexOf("/**")));
+    }
+
     @Test
     void ownLogStoreIsMeasuredBesideMapDb(@TempDir Path directory) throws Exception {
         Path project = directory.resolve("project");
-        String pom = DEPENDENCIES
-                .matcher(Tutorial.files().get("pom.xml"))
-                .replaceFirst("$1" + CORE + listing("xml") + "$2")
+        String added = listing("Stores on a database", "xml") + listing(BENCHMARK, "xml");
+        String pom = listing(SMALLEST, "xml")
+                .replace("\n  </dependencies>", added + "</dependencies>")
                 .replace("</plugins>", EXEC + "</plugins>");
-        assertThat(pom).contains("raft-bench").doesNotContain("raft-server");
         SeparateMaven.write(project.resolve("pom.xml"), pom);
-        for (String file : COPIED) {
-            String copy = Files.readString(ROOT.resolve(MODEL + file)).replaceFirst("package .*\n", PACKAGE);
-            SeparateMaven.write(
-                    project.resolve("src/main/java/com/example/" + Path.of(file).getFileName()), copy);
+        copyExamples(project, "main", "filelog");
+        copyExamples(project, "main", "jdbc");
+        copyExamples(project, "test", "jdbc");
+        for (String file :
+                List.of("src/main/java/com/example/SimpleLog.java", "src/test/java/com/example/SimpleLogTest.java")) {
+            SeparateMaven.write(project.resolve(file), listing(file, "java"));
         }
-        SeparateMaven.write(project.resolve("src/test/java/com/example/FileAdapters.java"), listing("java"));
-        String onSqlite = listing("java")
+        SeparateMaven.write(project.resolve("src/test/java/com/example/FileAdapters.java"), listing(BENCHMARK, "java"));
+        String onSqlite = listing(BENCHMARK, "java")
                 .replace("FileAdapters", "SqliteAdapters")
                 .replace("FileLog.open", "Sqlite.log")
                 .replace("new FileSnapshots", "Sqlite.snapshots");
@@ -74,9 +73,14 @@ class OwnAdapterBenchmarkIT {
                         "raft-transport-netty",
                         "raft-client",
                         "raft-metrics",
+                        "raft-testkit",
                         "raft-bench"));
-        String[] command = listing("sh").replace("\\\n", "").split("\"", -1);
-        String[] arguments = command[0].strip().replaceFirst("^mvn ", "").split(" +", -1);
+        String[] command = listing(BENCHMARK, "sh").replace("\\\n", "").split("\"", -1);
+        String[] arguments = command[0]
+                .strip()
+                .replaceFirst("^mvn ", "")
+                .replace("test-compile", SOME_TESTS)
+                .split(" +", -1);
         arguments[arguments.length - 1] += command[1] + BRIEFLY;
 
         String printed = maven.run(project, arguments);
@@ -87,13 +91,27 @@ class OwnAdapterBenchmarkIT {
                 .containsPattern("log=mapdb +\\| throughput +\\| +[1-9][0-9,.]* requests/s");
         assertThat(project.resolve("jmh-result.json")).content().contains("\"machine\"", "\"cpuTime\"");
         assertThat(project.resolve("target/bench-data")).isEmptyDirectory();
+        assertThat(project.resolve("target/surefire-reports/com.example.SimpleLogTest.txt"))
+                .content()
+                .contains("Tests run: 1,");
     }
 
-    /** The first listing in this language in the last section of the guide. */
-    private static String listing(String language) throws IOException {
+    private static void copyExamples(Path project, String sourceSet, String name) throws IOException {
+        String sources = "src/" + sourceSet + "/java/";
+        try (Stream<Path> files =
+                Files.list(ROOT.resolve("raft-examples/" + sources + "io/raftkit/examples/" + name))) {
+            for (Path file : files.toList()) {
+                String copy = Files.readString(file).replaceFirst("package .*\n", PACKAGE);
+                SeparateMaven.write(project.resolve(sources + "com/example/" + file.getFileName()), copy);
+            }
+        }
+    }
+
+    /** The first listing in this language after a heading of the guide. */
+    private static String listing(String heading, String language) throws IOException {
         String guide = Files.readString(ROOT.resolve("docs/ADAPTERS.md"));
         Matcher listing = Pattern.compile("(?s)```" + language + "\n(.*?)```").matcher(guide);
-        assertThat(listing.find(guide.lastIndexOf("\n## "))).isTrue();
+        assertThat(listing.find(guide.indexOf(heading))).isTrue();
         return listing.group(1);
     }
 }
