@@ -97,6 +97,7 @@ final class Sql implements AutoCloseable {
             version = new SecureRandom().nextLong(Long.MAX_VALUE / 2);
             execute("UPDATE " + ownerTable + " SET starts = ?", version);
             connection().setAutoCommit(false);
+            hasChanges = false;
             isOpen = true;
         } catch (SQLException e) {
             throw new IOException("cannot open " + database + ": " + describe(e), e);

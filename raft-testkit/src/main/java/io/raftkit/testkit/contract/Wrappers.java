@@ -130,7 +130,7 @@ public final class Wrappers {
 
     /** A {@link BlockingLogStore} has a verifier to lose only if its log has one. */
     private static boolean offers(Object adapter, Class<?> type) {
-        return type == Verifiable.class && adapter instanceof BlockingLogStore
+        return (type == Verifiable.class && adapter instanceof BlockingLogStore)
                 ? blockingLogOf(adapter).filter(type::isInstance).isPresent()
                 : type.isInstance(adapter);
     }

@@ -20,7 +20,12 @@ import org.junit.jupiter.api.Test;
 class WrappersTest {
     /** Implements one optional method, and two optional interfaces. */
     private static final class Inner extends SmallStoresTest.Table implements RiskSource, Verifiable {
-        private final Verifier verifier = Verifier.NONE::begin;
+        private final Verifier verifier = new Verifier() {
+            @Override
+            public Pass begin() {
+                return () -> -1;
+            }
+        };
 
         @Override
         public Verifier verifier() {
