@@ -20,21 +20,26 @@ import org.jspecify.annotations.Nullable;
  * A {@link TypedStateMachine} whose state is one immutable value, and which needs no code for snapshots.
  *
  * <pre>{@code
- * final class Bank extends DeclaredStateMachine<Deposit, String, Long, PersistentMap<String, Long>> {
+ * record State(PersistentMap<String, Long> balances) {}
+ *
+ * final class Bank extends DeclaredStateMachine<Deposit, String, Long, State> {
  *     Bank() {
- *         super(PersistentMap.empty());
+ *         super(new State(PersistentMap.empty()));
  *     }
  *
  *     public Long apply(ApplyContext context, Deposit deposit) {
- *         setState(state().with(deposit.account(), query(deposit.account()) + deposit.amount()));
- *         return query(deposit.account());
+ *         long balance = query(deposit.account()) + deposit.amount();
+ *         setState(new State(state().balances().with(deposit.account(), balance)));
+ *         return balance;
  *     }
  *
  *     public Long query(String account) {
- *         return state().getOrDefault(account, 0L);
+ *         return state().balances().getOrDefault(account, 0L);
  *     }
  * }
  * }</pre>
+ *
+ * <p>Make the state a record, so that it can gain fields. {@link WholeStateBefore} converts a state that is not one.
  *
  * <p>A state consists of records, enums, sealed interfaces of those, {@code PersistentMap}, {@code List}, {@code Set},
  * {@code Map}, optionals, primitives, strings, {@code BigInteger}, {@code BigDecimal}, {@code UUID}, {@code URI},

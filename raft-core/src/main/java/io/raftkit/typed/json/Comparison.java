@@ -13,6 +13,8 @@ import java.util.Set;
 
 /** Finds how a reader of a later schema fares with the JSON of an earlier one. */
 final class Comparison {
+    private static final String ROOT = "the value";
+
     private final Schema earlier;
     private final Schema later;
     private final boolean isState;
@@ -36,7 +38,7 @@ final class Comparison {
 
     static List<Change> of(Schema earlier, Schema later, boolean isState) {
         Comparison comparison = new Comparison(earlier, later, isState);
-        comparison.compare(earlier.root(), later.root(), "the value");
+        comparison.compare(earlier.root(), later.root(), ROOT);
         comparison.lostFields.forEach(comparison::findMove);
         return List.copyOf(comparison.changes);
     }
@@ -85,11 +87,14 @@ final class Comparison {
     }
 
     private void retyped(Node old, Node now, String place) {
+        String remedy = isState && place.equals(ROOT) && now.kind() == Kind.RECORD
+                ? "Put @WholeStateBefore on the field of " + now.name() + " that holds the old state"
+                : "Keep the type and add a field with another name"
+                        + (isState ? "" : ", or convert old values with @JsonDeserialize");
         add(
                 Change.Kind.CONFLICT,
                 place + " has changed its type from " + label(old) + " to " + label(now)
-                        + ", which does not read all old values equal. Keep the type and add a field with another name"
-                        + (isState ? "" : ", or convert old values with @JsonDeserialize"));
+                        + ", which does not read all old values equal. " + remedy);
     }
 
     private static String label(Node type) {

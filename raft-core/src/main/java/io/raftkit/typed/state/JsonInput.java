@@ -44,6 +44,11 @@ final class JsonInput {
         return current();
     }
 
+    /** Unlike {@link #peek}, does not skip white space. */
+    boolean isAt(char character) throws IOException {
+        return current() == character;
+    }
+
     boolean take(char token) throws IOException {
         boolean isNext = peek() == token;
         if (isNext) {

@@ -251,7 +251,7 @@ final class RecordForm implements Form {
                 + " raise applicationVersion or put @JsonIgnoreProperties(\"" + field + "\") on the record");
     }
 
-    private Object restore(@Nullable Object[] values) throws Mismatch {
+    Object restore(@Nullable Object[] values) throws Mismatch {
         try {
             Object record = create(values);
             return usesDefault(values) ? freeze(record, new Nesting()) : record;

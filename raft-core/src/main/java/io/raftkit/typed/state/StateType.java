@@ -21,6 +21,7 @@ public final class StateType<S> implements DescribedState {
     private static final int BUFFER_BYTES = 32 << 10;
 
     private final Form form;
+    private final @Nullable FormerState former;
     private final Schema.Decoder shapes = new Schema.Decoder(Schema.JSON);
     private final Schema schema;
     private final Bytes shape;
@@ -30,6 +31,7 @@ public final class StateType<S> implements DescribedState {
     /** Throws {@link IllegalArgumentException} if values of the type would not come back equal. */
     public StateType(Type type, S initial) {
         this.form = Forms.of(type);
+        this.former = FormerState.of(form);
         this.schema = StateSchema.of(form);
         this.shape = schema.encode(Schema.JSON);
         this.initial = freeze(initial, null);
@@ -44,6 +46,7 @@ public final class StateType<S> implements DescribedState {
     @Override
     public List<Change> changesSince(Bytes recorded) {
         return shapes.decode(recorded)
+                .map(earlier -> former != null && FormerState.isBare(earlier) ? former.wrap(earlier) : earlier)
                 .map(earlier -> StateRules.changes(earlier, schema))
                 .orElse(List.of());
     }
@@ -91,11 +94,29 @@ public final class StateType<S> implements DescribedState {
     /** Writes a frozen state so that the version in force can read it. Leaves the stream open. */
     public void write(S state, OutputStream target, @Nullable SnapshotScope scope) throws IOException {
         JsonOutput out = new JsonOutput(target, BUFFER_BYTES);
-        RecordForm.write(form, state, initial, out, scope == null ? Audience.SELF : audience(scope));
+        if (former != null && scope != null && isBefore(former, scope)) {
+            former.write(state, initial, out, audience(scope));
+        } else {
+            if (former != null) {
+                target.write(FormerState.RECORD_MARK);
+            }
+            RecordForm.write(form, state, initial, out, scope == null ? Audience.SELF : audience(scope));
+        }
         out.drain();
     }
 
+    /** Whether the state is not yet a record at the snapshot's last entry. */
+    private boolean isBefore(FormerState conversion, SnapshotScope scope) {
+        return shapes.decode(scope.recorded().getOrDefault(this, Bytes.EMPTY))
+                .map(FormerState::isBare)
+                .orElse(scope.versionInForce() < conversion.version());
+    }
+
     private Audience audience(SnapshotScope scope) {
+        return former != null && isBefore(former, scope) ? former.wrap(readers(scope)) : readers(scope);
+    }
+
+    private Audience readers(SnapshotScope scope) {
         Bytes recorded = scope.recorded().getOrDefault(this, Bytes.EMPTY);
         if (recorded.equals(shape)) {
             return Audience.SELF;
@@ -108,7 +129,12 @@ public final class StateType<S> implements DescribedState {
     /** Reads a frozen state, to the end of the stream. */
     public S read(InputStream source, @Nullable SnapshotScope scope) throws IOException {
         JsonInput in = new JsonInput(source, scope == null ? Origin.UNKNOWN : origin(scope));
-        Object state = form instanceof RecordForm ? RecordForm.read(form, initial, in) : form.readNullable(in);
+        Object state;
+        if (former != null && !in.isAt(FormerState.RECORD_MARK) && (scope == null || isBefore(former, scope))) {
+            state = former.read(initial, in);
+        } else {
+            state = form instanceof RecordForm ? RecordForm.read(form, initial, in) : form.readNullable(in);
+        }
         if (state == null) {
             throw Mismatch.expected("a state, but found null");
         }
