@@ -52,6 +52,11 @@ final class CommandReader<C> implements RiskSource {
         return exclusively(() -> CommandScope.check(() -> codec.check(command)));
     }
 
+    /** Decodes by the rules for commands. From any thread. */
+    C decode(Bytes command) {
+        return strictly(() -> codec.decode(command));
+    }
+
     private <T> T strictly(Supplier<T> decoder) {
         return exclusively(() -> CommandScope.read(decoder));
     }
@@ -111,7 +116,7 @@ final class CommandReader<C> implements RiskSource {
     /** Why {@link Codec#decode} refuses a command; empty if it does not. */
     private Optional<String> objection(Bytes command) {
         try {
-            var unused = strictly(() -> codec.decode(command));
+            var unused = decode(command);
             return Optional.empty();
         } catch (RuntimeException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -132,7 +137,7 @@ final class CommandReader<C> implements RiskSource {
     private C readUnchecked(ApplyContext context, Bytes command) {
         boolean isLegacy = context.features() < Levels.REVISED_RULES;
         try {
-            return isLegacy ? exclusively(() -> codec.decodeLegacy(command)) : strictly(() -> codec.decode(command));
+            return isLegacy ? exclusively(() -> codec.decodeLegacy(command)) : decode(command);
         } catch (IllegalArgumentException e) {
             if (!isLegacy) {
                 throwErrorIn(e);

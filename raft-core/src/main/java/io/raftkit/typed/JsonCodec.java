@@ -42,6 +42,9 @@ import java.lang.reflect.Type;
  *   <li>An interface or abstract class that is not sealed: seal it, or use {@code @JsonTypeInfo}.
  *   <li>A class that Jackson cannot create: use a record or {@code @JsonCreator}.
  *   <li>A class with getters, but no field that Jackson can set: {@link #encode} refuses values that come back changed.
+ *   <li>A class with a field that Jackson does not read back, such as {@code isBlocked} with only the getter {@code
+ *       isBlocked()}: a new command that would lose its value is refused. Put {@code @JsonProperty} on the field.
+ *       Queries, results and snapshots are not checked, nor are subtypes that the mapper cannot list.
  *   <li>A {@code BitSet} with bits in a command: use {@code long[]}. Elsewhere it keeps its bits.
  *   <li>A key of a map that cannot be created from a string: use a list of records, or give the key a {@code
  *       @JsonValue} and a constructor that takes it. A key with such a constructor, but with neither {@code @JsonValue}
@@ -57,7 +60,8 @@ import java.lang.reflect.Type;
  *       type of number that fits. Declare the exact type.
  *   <li>{@code ConcurrentMap}, {@code Hashtable} and other maps without an order come back in the order of hash codes,
  *       which for enums differs between nodes. Declare them as {@code Map}.
- *   <li>A private field without a getter is not written. Use a record.
+ *   <li>A private field without a getter is not written. A command is refused for that only if the field is final
+ *       and {@code equals} shows the loss. Use a record.
  *   <li>A subclass of a class that is not abstract comes back as the declared class, to which its fields are unknown.
  *       Make that class abstract and sealed.
  * </ul>

@@ -109,6 +109,8 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
     /**
      * Encodes a command, for a client that proposes bytes. Unlike the codec alone, whose bytes may be stored keys, this
      * also leaves out empty collections with {@link Since}, so that earlier versions can read the command.
+     *
+     * @throws IllegalArgumentException if the command cannot be encoded, or would lose the value of a field
      */
     public Bytes command(C command) {
         return Writing.COMMAND.run(() -> commands.encode(command));

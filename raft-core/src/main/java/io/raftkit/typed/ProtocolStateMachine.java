@@ -4,6 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.Risk;
 import io.raftkit.model.TimedCommand;
+import io.raftkit.shapes.ApplyScope;
 import io.raftkit.shapes.CommandProbe;
 import io.raftkit.shapes.Described;
 import io.raftkit.shapes.Shaped;
@@ -33,6 +34,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     private final Protocol<C, Q, R> protocol;
     private final TypedQueries<?, ?> queries;
     private final CommandReader<C> commands;
+    private final KotlinObjects kotlinObjects;
     private final TypedStateMachine<C, Q, R> machine;
     private final @Nullable Described stateType;
     private volatile boolean isStateHidden;
@@ -43,6 +45,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
     ProtocolStateMachine(Protocol<C, Q, R> protocol, TypedStateMachine<C, Q, R> machine, Answering<?, ?> answering) {
         this.protocol = protocol;
         this.commands = new CommandReader<>(protocol.commands());
+        this.kotlinObjects = new KotlinObjects(machine.getClass());
         this.machine = machine;
         this.queries = new TypedQueries<>(answering, commands);
         this.stateType = DeclaredStateMachine.typeOf(machine).orElse(null);
@@ -65,7 +68,14 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
 
     @Override
     public OptionalInt check(Bytes command) {
-        return OptionalInt.of(CommandProbe.intercepts(this, command) ? 0 : commands.check(command));
+        if (CommandProbe.intercepts(this, command)) {
+            return OptionalInt.of(0);
+        }
+        int version = commands.check(command);
+        if (!kotlinObjects.isEmpty() && !ApplyScope.isEntered()) {
+            kotlinObjects.check(commands.decode(command));
+        }
+        return OptionalInt.of(version);
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param hasNewFields whether a field has {@code Since}, and so may be missing
  * @param unreadable the reasons for which fields or subtypes can be read only while they are unused
  * @param hollow classes with fields of which the mapper can set none
+ * @param unmapped classes with fields that a command may lose
  * @param hasBitSets whether it meets a {@code BitSet} for which the mapper has no format
  */
 record Findings(
@@ -24,12 +25,14 @@ record Findings(
         boolean hasNewFields,
         List<String> unreadable,
         List<String> hollow,
+        List<UnmappedFields> unmapped,
         boolean hasBitSets) {
     static final Findings NONE =
-            new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false, List.of(), List.of(), false);
+            new Findings(Set.of(), Set.of(), Set.of(), Set.of(), false, List.of(), List.of(), List.of(), false);
 
     Findings withoutGetters() {
-        return new Findings(untagged, subtypes, Set.of(), unwritableKeys, hasNewFields, unreadable, hollow, hasBitSets);
+        return new Findings(
+                untagged, subtypes, Set.of(), unwritableKeys, hasNewFields, unreadable, hollow, unmapped, hasBitSets);
     }
 
     static IllegalArgumentException unwritable(Object key) {

@@ -1,6 +1,7 @@
 package io.raftkit.typed.json;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.shapes.ApplyScope;
 import io.raftkit.shapes.Schema;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -36,6 +37,7 @@ final class Format<T> {
     private final boolean writesPlainly;
     private final List<String> unreadable;
     private final List<String> hollow;
+    private final RoundTrip roundTrip;
 
     /** Also writes the methods of records that look like getters; null if there are none. */
     private final @Nullable Mapper withGetters;
@@ -57,6 +59,7 @@ final class Format<T> {
         this.isStrict = additions.isStrict();
         this.unreadable = found.unreadable();
         this.hollow = found.hollow();
+        this.roundTrip = new RoundTrip(type, mapper, found.unmapped());
         this.readsPlainly = isStandard && PlainTypes.isReadPlainly(type) && acceptsAllSmallValues(mapper);
         this.writesPlainly = readsPlainly && withGetters == null && PlainTypes.isWrittenPlainly(type);
         // Only now do all subtypes have names, which may collide.
@@ -91,6 +94,13 @@ final class Format<T> {
                     null);
         }
         return encoded;
+    }
+
+    /** Refuses a new command that would lose a field. Code in {@code apply} must act alike in all releases. */
+    void refuseToSendLosses(T value, Bytes encoded) {
+        if (roundTrip.mayLose(value) && Writing.COMMAND.isCurrent() && !ApplyScope.isEntered()) {
+            roundTrip.checkSent(value, encoded, () -> read(encoded, false).value());
+        }
     }
 
     private boolean comesBack(T value) {
@@ -174,7 +184,11 @@ final class Format<T> {
         });
     }
 
-    void refuseFractions(Bytes encoded) {
+    /** Refuses a new command that was read as {@code value}, but has lost a field or a fraction. */
+    void refuseLosses(Bytes encoded, T value) {
+        if (roundTrip.mayLose(value)) {
+            roundTrip.checkReceived(encoded, value);
+        }
         Set<String> places =
                 mayHaveFraction(encoded) ? losses(encoded, new Tree.Builder()).fractions() : Set.of();
         if (!places.isEmpty()) {

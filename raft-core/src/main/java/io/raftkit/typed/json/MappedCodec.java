@@ -133,7 +133,9 @@ public final class MappedCodec<T> implements Codec<T> {
     }
 
     private Bytes write(T value) {
-        return either(() -> strict().encode(value), () -> lenient().encode(value));
+        Bytes encoded = either(() -> strict().encode(value), () -> lenient().encode(value));
+        strict().refuseToSendLosses(value, encoded);
+        return encoded;
     }
 
     @Override
@@ -178,11 +180,11 @@ public final class MappedCodec<T> implements Codec<T> {
                 .version();
     }
 
-    /** Jackson reads 5.99 as 5 for a whole number. Only a check refuses that: logs and states may have such values. */
+    /** Only a check refuses a loss, such as 5.99 read as 5: logs and states may have such values. */
     private Read<T> exactly(Bytes encoded, Function<MappedCodec<T>, Read<T>> reader) {
         Read<T> read = read(encoded, reader);
         if (CommandScope.isCheck()) {
-            strict().refuseFractions(encoded);
+            strict().refuseLosses(encoded, read.value());
         }
         return read;
     }

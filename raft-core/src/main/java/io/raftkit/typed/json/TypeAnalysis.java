@@ -40,6 +40,7 @@ final class TypeAnalysis {
     private final Set<Class<?>> unwritableKeys = new HashSet<>();
     private final List<String> unreadable = new ArrayList<>();
     private final List<String> hollow = new ArrayList<>();
+    private final List<UnmappedFields> unmapped = new ArrayList<>();
     private boolean hasBitSets;
     private boolean hasNewFields;
 
@@ -63,6 +64,7 @@ final class TypeAnalysis {
                 analysis.hasNewFields,
                 analysis.unreadable,
                 analysis.hollow,
+                analysis.unmapped,
                 analysis.hasBitSets);
     }
 
@@ -207,6 +209,13 @@ final class TypeAnalysis {
                 hasBitSets = true;
             } else {
                 hollow.add(raw.getName());
+            }
+        }
+        if (!raw.isRecord()) {
+            try {
+                UnmappedFields.of(shape).ifPresent(unmapped::add);
+            } catch (RuntimeException | LinkageError e) {
+                // Jackson cannot write the class, which does no harm while it is only read.
             }
         }
         shape.fields().forEach((name, field) -> visitPart(() -> visit(field, raw.getSimpleName() + "." + name)));

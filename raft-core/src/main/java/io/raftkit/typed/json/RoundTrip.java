@@ -1,0 +1,146 @@
+package io.raftkit.typed.json;
+
+import io.raftkit.model.Bytes;
+import java.lang.reflect.Field;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Refuses a new command that loses the value of one of its {@link UnmappedFields}. Never used for committed ones. */
+final class RoundTrip {
+    private final Type type;
+    private final Mapper mapper;
+    private final List<UnmappedFields> classes;
+    private final Map<Class<?>, Boolean> isPlain = new ConcurrentHashMap<>();
+
+    RoundTrip(Type type, Mapper mapper, List<UnmappedFields> classes) {
+        this.type = type;
+        this.mapper = mapper;
+        this.classes = classes;
+    }
+
+    /** Whether the command needs a check. A record of simple values does not, even beside such a class. */
+    boolean mayLose(Object command) {
+        return !classes.isEmpty() && !isPlain.computeIfAbsent(command.getClass(), PlainTypes::isReadPlainly);
+    }
+
+    /** The check at a node, which has only the JSON. A computed value may rightly differ from the sender's. */
+    void checkReceived(Bytes sent, Object copy) {
+        if (classes.stream().anyMatch(each -> !each.stored().isEmpty())) {
+            refuse(() -> {
+                Tree before = mapper.parse(sent);
+                Tree after = written(copy);
+                return classes.stream()
+                        .flatMap(each -> each.stored().stream()
+                                .filter(name -> isLost(name, before, after))
+                                .map(each::loss))
+                        .findFirst();
+            });
+        }
+    }
+
+    /** The check at the sender, which has the original. Each call of {@code reader} returns a new copy. */
+    void checkSent(Object command, Bytes sent, Supplier<Object> reader) {
+        refuse(() -> {
+            Object copy = reader.get();
+            return lossByGetter(command, sent, copy)
+                    .or(() -> classes.stream()
+                            .filter(each -> !each.compared().isEmpty() && !command.equals(copy))
+                            .flatMap(each -> lossByEquals(each, command, copy, reader.get()))
+                            .findFirst());
+        });
+    }
+
+    private static void refuse(Callable<Optional<String>> search) {
+        Optional<String> loss;
+        try {
+            loss = search.call();
+        } catch (Exception | StackOverflowError e) {
+            return; // a getter or an equals method that fails proves no loss
+        }
+        if (loss.isPresent()) {
+            throw new IllegalArgumentException(loss.get());
+        }
+    }
+
+    private Optional<String> lossByGetter(Object command, Bytes sent, Object copy) throws JsonFailure {
+        Bytes rewritten = mapper.write(type, copy);
+        if (rewritten.equals(sent)) {
+            return Optional.empty();
+        }
+        Tree before = mapper.parse(sent);
+        Tree after = mapper.parse(rewritten);
+        Tree again = written(command); // a getter that reads the clock also differs here
+        return classes.stream()
+                .flatMap(each -> each.unread().stream()
+                        .filter(name -> isLost(name, before, after) && !isLost(name, before, again))
+                        .filter(name -> hasChangedField(each, command, copy))
+                        .map(each::loss))
+                .findFirst();
+    }
+
+    /** If not, the getter depends on a field that is left out on purpose, such as a transient one. */
+    private static boolean hasChangedField(UnmappedFields type, Object command, Object copy) {
+        List<Object> sent = instances(type, command);
+        List<Object> copies = instances(type, copy);
+        return type.fields().stream().anyMatch(field -> !values(field, sent).equals(values(field, copies)));
+    }
+
+    /** Only {@code equals} tells a field without a getter from a cache, and only if it holds for two copies. */
+    private static Stream<String> lossByEquals(UnmappedFields type, Object command, Object copy, Object other) {
+        List<Object> sent = instances(type, command);
+        List<Object> copies = instances(type, copy);
+        List<Object> others = instances(type, other);
+        if (sent.size() != copies.size() || sent.equals(copies) || !copies.equals(others)) {
+            return Stream.empty();
+        }
+        return type.compared().stream()
+                .filter(field -> values(field, copies).equals(values(field, others)))
+                .filter(field -> !values(field, copies).equals(values(field, sent)))
+                .map(field -> type.loss(field.getName()));
+    }
+
+    private static Set<Optional<Object>> values(Field field, List<Object> owners) {
+        return owners.stream().map(owner -> Contents.get(field, owner)).collect(Collectors.toSet());
+    }
+
+    private static List<Object> instances(UnmappedFields type, Object command) {
+        return Contents.of(command).stream().filter(type.owner()::isInstance).toList();
+    }
+
+    private Tree written(Object value) throws JsonFailure {
+        return mapper.parse(mapper.write(type, value));
+    }
+
+    /** Ignores positions, because a constructor may sort a collection. */
+    private static boolean isLost(String name, Tree before, Tree after) {
+        Map<Object, Integer> missing = new HashMap<>();
+        count(name, before, 1, missing);
+        count(name, after, -1, missing);
+        return missing.values().stream().anyMatch(count -> count > 0);
+    }
+
+    private static void count(String name, Tree tree, int step, Map<Object, Integer> counts) {
+        if (tree.name().equals(name)) {
+            counts.merge(unordered(tree), step, Integer::sum);
+        } else {
+            tree.children().forEach(child -> count(name, child, step, counts));
+        }
+    }
+
+    /** A getter may return a set in the order of hash codes. */
+    private static Object unordered(Tree tree) {
+        return List.of(
+                tree.name(),
+                tree.text(),
+                tree.children().stream().collect(Collectors.groupingBy(RoundTrip::unordered, Collectors.counting())));
+    }
+}

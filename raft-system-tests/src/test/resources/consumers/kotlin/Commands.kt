@@ -1,0 +1,66 @@
+package demo
+
+import com.fasterxml.jackson.annotation.JsonProperty
+import io.raftkit.RaftNode
+import io.raftkit.memory.MemoryLogStore
+import io.raftkit.memory.MemoryNetwork
+import io.raftkit.model.NodeId
+import io.raftkit.spi.StateMachine.ApplyContext
+import io.raftkit.typed.*
+
+sealed interface Command
+
+data class Deposit(val account: String, val amount: Long) : Command
+
+@JvmRecord data class Stored(val account: String, val isBlocked: Boolean) : Command
+
+data class Block(val account: String = "", val isBlocked: Boolean = false) : Command
+
+data class Marked(@field:JsonProperty val isBlocked: Boolean = false) : Command
+
+data class Computed(val amount: Long = 0) : Command {
+    val isLarge get() = amount > 100
+    val text by lazy { "$amount cents" }
+}
+
+data class Batch(val commands: List<Command> = listOf()) : Command
+
+data object Close : Command
+
+object Compared : Command
+
+object Tested : Command
+
+class Echo : DeclaredStateMachine<Command, String, String, String>("") {
+    override fun apply(context: ApplyContext, command: Command): String = when (command) {
+        is Deposit, is Stored, is Block, is Marked, is Computed -> command.toString()
+        is Batch -> command.commands.joinToString { apply(context, it) }
+        Close -> "closed"
+        Compared -> "compared"
+        is Tested -> "tested"
+    }
+
+    override fun query(query: String) = ""
+}
+
+/** Prints the result or the refusal of each command, with the codec that the argument names. */
+fun main(args: Array<String>) {
+    val type = Command::class.java
+    val codec: Codec<Command> = when (args[0]) {
+        "module2" -> JsonCodec.of(type, com.fasterxml.jackson.module.kotlin.jacksonObjectMapper())
+        "module3" -> Jackson3Codec.of(type, tools.jackson.module.kotlin.jacksonObjectMapper())
+        else -> JsonCodec.of(type)
+    }
+    val protocol = Protocol(codec, Codec.TEXT, Codec.TEXT)
+    val id = NodeId.of("n1")
+    val builder = RaftNode.builder().id(id).members("n1=memory:1").stateMachine(protocol.stateMachine(Echo()))
+    builder.log(MemoryLogStore()).transport(MemoryNetwork().transport(id)).build().start().use { node ->
+        val client = protocol.connect(node).get()
+        val classes = listOf(Deposit("a", 5), Stored("a", true), Block("a", true), Marked(true), Computed(500))
+        for (command in classes + listOf(Compared, Batch(listOf(Compared)), Tested, Close)) {
+            val outcome = runCatching { client.propose(command).get() }.getOrElse { "$it".replace('\n', ' ') }
+            println("${command.javaClass.simpleName}: $outcome")
+        }
+        check(node.failure().isEmpty) { node.failure().get() }
+    }
+}
