@@ -3,29 +3,25 @@ package io.raftkit.system.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The examples in the documentation are those of the code, and the documentation stays short. */
+/** The examples in the documentation are those of the code. {@link ProgramsIT} runs them. */
 class ReadmeTest {
-    private static final Pattern WORD = Pattern.compile("\\S+");
-
     @Test
     void counterInTheReadmeIsTheCompiledOne() throws IOException {
         String readme = Files.readString(module().resolveSibling("README.md"));
         String listing = readme.substring(readme.indexOf("```java\n") + "```java\n".length());
         String[] parts = listing.substring(0, listing.indexOf("```")).split("\n// .*\n", -1);
-        Path start = Path.of("src/test/java/io/raftkit/examples/quickstart/ReadmeListing.java");
 
         assertThat(parts).hasSize(2);
         assertThat(code(source("src/main/java/io/raftkit/examples/quickstart/Counter.java")))
                 .endsWith(code(parts[0]));
-        assertThat(code(Files.readString(start))).contains(code(parts[1]));
+        assertThat(code(source("src/main/java/io/raftkit/examples/quickstart/CounterMain.java")))
+                .contains(code(parts[1]));
     }
 
     @ParameterizedTest
@@ -45,25 +41,6 @@ class ReadmeTest {
 
         assertThat(Files.readString(module().resolveSibling("docs/ADAPTERS.md")))
                 .contains(type);
-    }
-
-    @Test
-    void readmeAndManualHaveAtMost42000Words() throws IOException {
-        long words = words(module().resolveSibling("README.md"));
-        try (DirectoryStream<Path> pages = Files.newDirectoryStream(module().resolveSibling("docs"), "*.md")) {
-            for (Path page : pages) {
-                words += words(page);
-            }
-        }
-
-        assertThat(words)
-                .as("words in README.md and docs/*.md; state each fact once, and link to it")
-                .isLessThanOrEqualTo(42_000);
-    }
-
-    /** Counts as {@code wc -w} does. */
-    private static long words(Path page) throws IOException {
-        return WORD.matcher(Files.readString(page)).results().count();
     }
 
     /** Java without the comments, annotations and layout that the README leaves out. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash and kill")
 class TutorialIT {
-    private static final List<String> MODULES = List.of(
+    static final List<String> MODULES = List.of(
             "raft-core",
             "raft-storage-mapdb",
             "raft-snapshot",

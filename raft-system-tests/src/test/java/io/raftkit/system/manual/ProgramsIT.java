@@ -1,0 +1,296 @@
+package io.raftkit.system.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.Eventually;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
+import io.raftkit.server.RaftServer;
+import io.raftkit.system.consumers.SeparateMaven;
+import io.raftkit.testkit.contract.LoopbackPorts;
+import io.raftkit.transport.netty.TlsOptions;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the programs of the manual as processes, with other ports. {@link TutorialIT} runs those of the tutorial. */
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("full")
+class ProgramsIT {
+    private static final String CLASS_PATH = "." + File.pathSeparator + System.getProperty("java.class.path");
+    private static final String EXAMPLES = "raft-examples/src/main/java/io/raftkit/examples/quickstart/";
+    private static final Pattern ADDRESS = Pattern.compile("(host\\d)?:[78]\\d{3}");
+    private static final Pattern SUM = Pattern.compile("the sum is (\\d+)\\R");
+
+    /** A person takes longer to open the next terminal than a request waits for a leader. */
+    private static final Duration NEXT_TERMINAL =
+            RaftConfig.DEFAULTS.requestTimeout().plusSeconds(2);
+
+    private record Terminal(Process process, Path output) {
+        String printed() throws IOException {
+            return Files.readString(output);
+        }
+
+        void assertRuns() throws IOException {
+            assertThat(process.isAlive()).as("still runs: %s", printed()).isTrue();
+        }
+
+        void await(Pattern text) throws IOException {
+            Eventually.holds(
+                    text + " in " + output,
+                    () -> !process.isAlive() || text.matcher(printed()).find());
+            assertRuns();
+        }
+
+        String result() throws Exception {
+            assertThat(process.waitFor()).as("%s", printed()).isZero();
+            return printed();
+        }
+    }
+
+    @TempDir
+    private Path directory;
+
+    private final List<Terminal> terminals = new ArrayList<>();
+    private final Map<String, String> ports = new HashMap<>();
+
+    @AfterEach
+    void stop() {
+        terminals.forEach(each -> each.process().destroyForcibly().onExit().join());
+    }
+
+    @Test
+    void manualHasNoOtherPrograms() throws IOException {
+        List<String> programs = new ArrayList<>();
+        try (Stream<Path> pages = Files.list(Path.of("../docs"))) {
+            for (Path page :
+                    pages.filter(each -> each.toString().endsWith(".md")).toList()) {
+                listings("docs/" + page.getFileName(), "void main(")
+                        .forEach(code ->
+                                programs.add(code.replaceFirst("(?s).*public (?:final )?class (\\w+).*", "$1")));
+            }
+        }
+
+        assertThat(programs)
+                .as("listings with a main method; run a new one in a test, and name it here")
+                .containsExactlyInAnyOrder(
+                        "BankServer", "Teller", "WithBuilder", "WithDagger", "CounterClient", "CounterAdministrator");
+    }
+
+    /** One test for all servers, so that they share the pause. */
+    @Test
+    void serversWaitForTheOtherTerminalsAndKeepRunning() throws Exception {
+        Path readme = compile("readme", "CounterMain", example("CounterMain"));
+        Path modules = buildWithModules();
+        String libraries = "target/classes" + File.pathSeparator + "target/dependency/*";
+        Terminal first = start(readme, CLASS_PATH, "CounterMain", "n1");
+        Terminal builder = start(modules, libraries, "WithBuilder", "n1");
+        Terminal dagger = start(modules, libraries, "WithDagger", "n2");
+        startExcerpt("SERVER");
+        startExcerpt("GROUPS");
+        for (Terminal each : terminals) {
+            each.await(Pattern.compile("listening on"));
+        }
+        first.process().waitFor(NEXT_TERMINAL.toMillis(), TimeUnit.MILLISECONDS);
+
+        assertCounts(
+                first, start(readme, CLASS_PATH, "CounterMain", "n2"), start(readme, CLASS_PATH, "CounterMain", "n3"));
+        assertCounts(builder, dagger, start(modules, libraries, "WithBuilder", "n3"));
+        dagger.process().waitFor(2, TimeUnit.SECONDS); // time for a JVM to exit if its main method has returned
+        for (Terminal each : terminals) {
+            each.assertRuns();
+        }
+    }
+
+    private static void assertCounts(Terminal... cluster) throws IOException {
+        List<String> sums = new ArrayList<>();
+        for (Terminal each : cluster) {
+            each.await(SUM);
+            SUM.matcher(each.printed()).results().forEach(sum -> sums.add(sum.group(1)));
+        }
+        assertThat(sums).containsExactlyInAnyOrder("42", "84", "126");
+    }
+
+    @Test
+    void clientAddsToTheCounter() throws Exception {
+        Path project = compile("client", "CounterServer", example("CounterServer"));
+        compile("client", "CounterClient", listing("docs/CLIENTS.md", "class CounterClient"));
+        String port = ":" + LoopbackPorts.next();
+        start(
+                        project,
+                        CLASS_PATH,
+                        "CounterServer",
+                        "--id=n1",
+                        "--members=n1=:" + LoopbackPorts.next(),
+                        "--data=data",
+                        "--clients=" + port)
+                .await(Pattern.compile("LEADER"));
+
+        assertThat(start(project, CLASS_PATH, "CounterClient", "n1=" + port).result())
+                .contains("the sum was 0 and is 42");
+    }
+
+    @Test
+    void administratorAddsAMember() throws Exception {
+        Path project =
+                compile("admin", "CounterAdministrator", listing("docs/CLIENTS.md", "class CounterAdministrator"));
+        writeCertificates(project);
+        String token = "the-token-of-this-test";
+        try (RaftServer server = RaftServer.builder()
+                .id("n1")
+                .members("n1=:" + LoopbackPorts.next())
+                .directory(project.resolve("data"))
+                .stateMachine(new Counter())
+                .tls(TlsOptions.pem(project.resolve("n1.crt"), project.resolve("n1.key"), project.resolve("ca.crt")))
+                .clients(":0")
+                .arguments("--admin-token-file=" + Files.writeString(project.resolve("admin.token"), token))
+                .start()) {
+            Eventually.holds("n1 is ready", () -> server.node().health().isReady());
+            String added = "n2=127.0.0.1:" + LoopbackPorts.next();
+            String address = "n1=" + server.clientAddress().orElseThrow();
+
+            assertThat(start(project, CLASS_PATH, "CounterAdministrator", token, added, address)
+                            .result())
+                    .contains("n2");
+            assertThat(server.node().status().configuration().member(NodeId.of("n2")))
+                    .isPresent();
+        }
+    }
+
+    /** Follows "Combine modules" with Maven, so that the dependencies and the processor are tested too. */
+    private Path buildWithModules() throws Exception {
+        String page = "docs/USING.md";
+        Path project = directory.resolve("modules");
+        String modules = String.join(
+                "</artifactId></dependency><dependency><groupId>io.raftkit</groupId><artifactId>",
+                "raft-storage-mapdb",
+                "raft-snapshot",
+                "raft-transport-netty");
+        String compiler = "<artifactId>maven-compiler-plugin</artifactId>";
+        SeparateMaven.write(
+                project.resolve("pom.xml"),
+                listing("docs/TUTORIAL.md", "<project")
+                        .replace("raft-server", modules)
+                        .replace(compiler, compiler + listing(page, "dagger-compiler")));
+        SeparateMaven.write(project.resolve("src/main/java/Counter.java"), example("Counter"));
+        for (String name : List.of("WithBuilder", "WithDagger")) {
+            SeparateMaven.write(
+                    project.resolve("src/main/java/" + name + ".java"),
+                    withFreePorts("modules", listing(page, "class " + name)));
+        }
+        String goals = listing(page, "mvn compile").replaceFirst("(?s)mvn ([^\n]*).*", "$1");
+        new SeparateMaven(directory, TutorialIT.MODULES).run(project, goals.split(" ", -1));
+        return project;
+    }
+
+    /** Starts the body of a main method that leaves its state machine and certificates to the reader. */
+    private void startExcerpt(String page) throws Exception {
+        String body = listing("docs/" + page + ".md", "RaftServer server =")
+                .replace("new Bank()", "new Counter()")
+                .replace("new Orders(group.id())", "new Counter()");
+        Path project = compile(page, "Main", """
+            import io.raftkit.server.RaftServer;
+            import io.raftkit.transport.netty.TlsOptions;
+            import java.nio.file.Path;
+
+            class Main {
+                public static void main(String[] args) throws Exception {
+                    TlsOptions tls = TlsOptions.pem(Path.of("n1.crt"), Path.of("n1.key"), Path.of("ca.crt"));
+                    %s
+                }
+            }
+            """.formatted(body));
+        writeCertificates(project);
+        Files.writeString(
+                project.resolve("cluster.json"),
+                withFreePorts(page, "{\"n1\": {\"id\": \"n1\", \"addr\": \":7000\"}}"));
+        start(project, CLASS_PATH, "Main");
+    }
+
+    private static void writeCertificates(Path project) throws Exception {
+        CertificateBuilder template = new CertificateBuilder().ecp256();
+        X509Bundle authority = template.copy()
+                .subject("CN=authority")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        Files.writeString(project.resolve("ca.crt"), authority.getCertificatePEM());
+        for (String name : List.of("n1", "admin")) {
+            X509Bundle own =
+                    template.copy().subject("CN=" + name).addSanDnsName(name).buildIssuedBy(authority);
+            Files.writeString(project.resolve(name + ".crt"), own.getCertificatePathPEM());
+            Files.writeString(project.resolve(name + ".key"), own.getPrivateKeyPEM());
+        }
+    }
+
+    private Path compile(String name, String main, String source) throws IOException {
+        Path project = Files.createDirectories(directory.resolve(name));
+        Path counter = Files.writeString(project.resolve("Counter.java"), example("Counter"));
+        Path program = Files.writeString(project.resolve(main + ".java"), withFreePorts(name, source));
+        String[] arguments = {"-proc:none", "-cp", CLASS_PATH, counter.toString(), program.toString()};
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
+                .as("javac %s", main)
+                .isZero();
+        return project;
+    }
+
+    private Terminal start(Path project, String classPath, String... arguments) throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = new ArrayList<>(
+                List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-cp", classPath));
+        command.add("-Dlogback.configurationFile="
+                + Path.of("../raft-examples/src/main/resources/logback.xml").toAbsolutePath());
+        command.addAll(List.of(arguments));
+        Path output = project.resolve(terminals.size() + ".txt");
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(project.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        Terminal terminal = new Terminal(builder.start(), output);
+        terminals.add(terminal);
+        return terminal;
+    }
+
+    private String withFreePorts(String cluster, String code) {
+        return ADDRESS.matcher(code)
+                .replaceAll(
+                        address -> ports.computeIfAbsent(cluster + address.group(), any -> ":" + LoopbackPorts.next()));
+    }
+
+    /** {@link ReadmeTest} checks that the README shows this code. */
+    private static String example(String name) throws IOException {
+        return Files.readString(Path.of("..", EXAMPLES + name + ".java")).replaceFirst("package .*", "");
+    }
+
+    private static String listing(String page, String text) throws IOException {
+        List<String> found = listings(page, text);
+        assertThat(found).as("listings with '%s' in %s", text, page).isNotEmpty();
+        return found.get(0);
+    }
+
+    private static List<String> listings(String page, String text) throws IOException {
+        return Pattern.compile("(?s)```\\w*\n(.*?)```")
+                .matcher(Files.readString(Path.of("..", page)))
+                .results()
+                .map(block -> block.group(1))
+                .filter(code -> code.contains(text))
+                .toList();
+    }
+}
