@@ -99,6 +99,7 @@ public final class ClientSession {
 
     // Guarded by this object.
     private final CommandWindow window = new CommandWindow();
+    private final SessionBacklog backlog;
     private final Set<RequestFuture<Void>> awaitingEnd = new LinkedHashSet<>();
     private long lastTicket;
     private long lastIndex;
@@ -116,6 +117,7 @@ public final class ClientSession {
         this.machine = machine;
         this.renewal = new Renewal(this, window, link, timeout, openedAt);
         this.keeping = new Keeping(this, window, link);
+        this.backlog = new SessionBacklog(window, link);
         this.deadlines = new Deadlines(link);
         this.retransmission = new RetransmissionTimer(link::schedule, this::oldest, renewal::renewNow);
         this.stop = () -> end(() -> unknown(whyStopped(link)), () -> stopped(link));
@@ -208,7 +210,7 @@ public final class ClientSession {
         Answer answer = new Answer();
         RaftException refusal;
         synchronized (this) {
-            while (end == null && !window.hasRoomFor(command, link.maxPendingBytes())) {
+            while (end == null && (!window.hasRoomFor(command, link.maxPendingBytes()) || window.isAtSendLimit())) {
                 wait();
             }
             refusal = admit(command, 0, answer);
@@ -262,7 +264,7 @@ public final class ClientSession {
         if (end != null) {
             return end.get();
         }
-        if (!window.hasRoomFor(command, link.maxPendingBytes())) {
+        if (!window.hasRoomFor(command, link.maxPendingBytes()) || !backlog.admits()) {
             return new OverloadedException(
                     window.size() + " commands of this session are pending: proposeWhenRoom waits for room");
         }
@@ -339,6 +341,7 @@ public final class ClientSession {
     private synchronized boolean decided(Attempt sent, long index) {
         boolean isFirst = !sent.command.isDecided;
         window.decided(sent.command);
+        backlog.answered();
         notifyAll(); // producers wait for room
         if (window.isNarrowed()) {
             sendMore(sent);

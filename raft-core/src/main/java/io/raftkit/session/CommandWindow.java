@@ -41,7 +41,7 @@ final class CommandWindow {
     /** A command is sent only if it begins within so many bytes of the first pending one. */
     private long reachBytes = UNLIMITED;
 
-    /** The same in commands, which also limits new ones. It is lower after the leader has refused one for its backlog. */
+    /** The same in commands. It is lower after the leader has refused one for its backlog. */
     private long reachCommands = MAX_PENDING;
 
     /** Only commands before this one are sent until {@link #queueAgain}: later ones would arrive behind a gap. */
@@ -122,7 +122,12 @@ final class CommandWindow {
 
     /** Whether the command fits. An empty window takes a command of any length. */
     boolean hasRoomFor(Bytes command, long maxBytes) {
-        return pending.isEmpty() || (pendingBytes + command.length() <= maxBytes && pending.size() < reachCommands);
+        return pending.isEmpty() || (pendingBytes + command.length() <= maxBytes && pending.size() < MAX_PENDING);
+    }
+
+    /** Whether a further command would have to wait here, because the leader has no room for it. */
+    boolean isAtSendLimit() {
+        return pending.size() >= reachCommands;
     }
 
     /** Gives the command the next sequence number, and queues it for sending. */

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Each command or query names the milliseconds that it takes at the leader. */
 class BusyStateMachineTest {
     private static final Bytes TIMER = taking(7);
+    private static final int ROWS = 500;
 
     private final BusyLeader busy = new BusyLeader();
     private final VirtualCluster cluster = busy.cluster;
@@ -182,6 +183,43 @@ class BusyStateMachineTest {
                 .hasSizeBetween(390, 500)
                 .noneMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(cluster.get(send.apply(taking(50)))).isEqualTo(taking(50));
+    }
+
+    /** The rows that all imports have pending take 8 s, less than {@code requestTimeout}. */
+    @ParameterizedTest
+    @CsvSource({"n1, 1, 1", "n2, 1, 1", "n1, 1, 20", "n1, 2, 10"})
+    void importsThatLimitTheirPendingCommandsLoseNone(String id, int imports, int millisToRead) {
+        List<List<CompletableFuture<Bytes>>> answers = new ArrayList<>();
+        for (int i = 0; i < imports; i++) {
+            var send = sender("session", id);
+            List<CompletableFuture<Bytes>> sent = new ArrayList<>();
+            answers.add(sent);
+            after(1000 + 2000L * i, () -> importRows(send, 200 / imports, millisToRead, sent));
+        }
+        cluster.pass(Duration.ofSeconds(20));
+
+        assertThat(elections()).isZero();
+        assertThat(answers).allSatisfy(sent -> {
+            assertThat(sent.stream()
+                            .filter(CompletableFuture::isCompletedExceptionally)
+                            .count())
+                    .isZero();
+            assertThat(sent).hasSize(ROWS).allMatch(CompletableFuture::isDone);
+        });
+    }
+
+    private void importRows(
+            Function<Bytes, CompletableFuture<Bytes>> send,
+            int window,
+            int millis,
+            List<CompletableFuture<Bytes>> sent) {
+        sent.add(send.apply(taking(40)));
+        if (sent.size() < ROWS) {
+            CompletableFuture<?> room =
+                    sent.size() < window ? CompletableFuture.completedFuture(true) : sent.get(sent.size() - window);
+            var unused =
+                    room.whenComplete((result, failure) -> after(millis, () -> importRows(send, window, millis, sent)));
+        }
     }
 
     @ParameterizedTest
