@@ -1,6 +1,8 @@
 package io.raftkit.coordination;
 
 import io.raftkit.coordination.PermitRequest.Side;
+import io.raftkit.session.LeaderAwareLink;
+import io.raftkit.spi.SessionLink;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,9 @@ import java.util.concurrent.TimeoutException;
 public final class FencedLock {
     /** How long after its timeout a caller waits for the cluster to say whether it has the lock. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
+
+    /** How often that caller checks that there still is a leader to answer. */
+    private static final long LEADER_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Coordination coordination;
     private final String name;
@@ -64,8 +69,8 @@ public final class FencedLock {
 
     /**
      * Acquires the lock, waiting up to {@code timeout} for other holders. The cluster decides whether it was in time, so
-     * the shortest timeout gets a free lock. Waiting for that answer adds up to a second. With zero or less, it asks
-     * once and waits for the answer, like {@link #tryAcquire}.
+     * the shortest timeout gets a free lock. Waiting for that answer adds up to a second, unless this process knows
+     * that it reaches no leader. With zero or less, it asks once and waits for the answer, like {@link #tryAcquire}.
      *
      * @throws TimeoutException if the lock was not acquired in time; the request then leaves the queue
      */
@@ -90,15 +95,35 @@ public final class FencedLock {
         }
     }
 
-    private static Held await(Acquisition answer, long nanos)
+    private Held await(Acquisition answer, long nanos)
             throws InterruptedException, ExecutionException, TimeoutException {
         try {
             return answer.get(nanos, TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             answer.stopWaiting();
             long withoutAnswer = answer.wasQueued() ? 0 : nanos;
-            return answer.get(ANSWER_TIMEOUT.toNanos() - withoutAnswer, TimeUnit.NANOSECONDS);
+            return awaitDecision(answer, ANSWER_TIMEOUT.toNanos() - withoutAnswer);
         }
+    }
+
+    private Held awaitDecision(Acquisition answer, long nanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        SessionLink link = coordination.access().sessions();
+        long deadline = link.nanoTime() + nanos;
+        long left = nanos;
+        while (left > 0 && !isLeaderless(link, left)) {
+            try {
+                return answer.get(Math.min(left, LEADER_CHECK_NANOS), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                left = Math.min(left - LEADER_CHECK_NANOS, deadline - link.nanoTime()); // a virtual clock may stand
+            }
+        }
+        return answer.get(0, TimeUnit.NANOSECONDS);
+    }
+
+    private static boolean isLeaderless(SessionLink link, long maxNanos)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        return link instanceof LeaderAwareLink aware && aware.isLeaderless().get(maxNanos, TimeUnit.NANOSECONDS);
     }
 
     private TimeoutException timedOut(Duration timeout) {

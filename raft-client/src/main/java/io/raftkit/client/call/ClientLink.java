@@ -11,6 +11,7 @@ import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Published;
 import io.raftkit.session.ExplainedLink;
+import io.raftkit.session.LeaderAwareLink;
 import io.raftkit.session.Openings;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.SessionLink;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** How a session reaches the cluster through a client. Each request is sent once: the session sends it again. */
-final class ClientLink implements SessionLink, Openings.Owner, ExplainedLink {
+final class ClientLink implements SessionLink, Openings.Owner, LeaderAwareLink, ExplainedLink {
 
     private final Openings openings = new Openings(this);
     private final Calls calls;
@@ -128,6 +129,11 @@ final class ClientLink implements SessionLink, Openings.Owner, ExplainedLink {
     @Override
     public Duration requestTimeout() {
         return options.requestTimeout();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isLeaderless() {
+        return CompletableFuture.supplyAsync(servers.router()::isLeaderless, servers.client()::execute);
     }
 
     @Override

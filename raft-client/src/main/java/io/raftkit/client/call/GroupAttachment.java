@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +57,8 @@ public final class GroupAttachment {
     private boolean isOpen;
     private ClusterId cluster = ClusterId.NONE;
 
-    /** The id of the leader as the server has last reported it; empty if it knows none. */
-    private String leader = "";
+    /** The id of the leader as the server has last reported it; empty if it knows none, null before a report. */
+    private @Nullable String leader;
 
     /** The checks since the first request after which no byte has arrived; -1 if no reply is due. */
     private int silentChecks = -1;
@@ -93,7 +92,11 @@ public final class GroupAttachment {
     }
 
     String leader() {
-        return leader;
+        return leader == null ? "" : leader;
+    }
+
+    boolean knowsNoLeader() {
+        return isOpen && (leader == null ? cluster.equals(ClusterId.NONE) : leader.isEmpty());
     }
 
     boolean isConnecting() {
@@ -409,22 +412,22 @@ public final class GroupAttachment {
         if (frame.kind() == Kind.ATTACH || frame.kind() == Kind.DETACH) {
             if (frame.number() == attachment && frame.kind() == Kind.ATTACH) {
                 awaitsLeader = servers.cluster().equals(ClusterId.NONE)
-                        && !clusterIn(frame).equals(ClusterId.NONE);
+                        && !frame.cluster().equals(ClusterId.NONE);
                 if (!awaitsLeader) {
-                    opened(clusterIn(frame));
+                    opened(frame.cluster());
                 }
             } else if (frame.number() == attachment) {
                 from.drop(this, Remedy.of(frame.value()), frame.text());
             }
         } else if (!isOpen && awaitsLeader && frame.kind() == Kind.LEADER) {
             leader = frame.text();
-            opened(clusterIn(frame));
+            opened(frame.cluster());
             servers.router().leaderReported(this);
         } else if (!isOpen) {
             return; // of an earlier attachment
         } else if (frame.kind() == Kind.LEADER) {
             leader = frame.text();
-            if (belongsTo(clusterIn(frame))) {
+            if (belongsTo(frame.cluster())) {
                 servers.choice().review();
                 servers.router().leaderReported(this);
             }
@@ -446,10 +449,6 @@ public final class GroupAttachment {
                 servers.schedule(Duration.ZERO, this::resume); // after the other replies that have arrived
             }
         }
-    }
-
-    private static ClusterId clusterIn(Frame frame) {
-        return new ClusterId(UUID.fromString(frame.body().toUtf8()));
     }
 
     private void answered(Call call, Frame reply) {
@@ -483,7 +482,7 @@ public final class GroupAttachment {
         earlyMembers = null;
         awaitsLeader = false;
         isOpen = false;
-        leader = "";
+        leader = null;
         silentChecks = -1;
     }
 

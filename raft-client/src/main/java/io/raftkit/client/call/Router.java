@@ -86,6 +86,12 @@ public final class Router {
         return isGroupUnknown;
     }
 
+    /** Whether each server has failed or knows no leader. Old failures alone say nothing: the servers may be back. */
+    boolean isLeaderless() {
+        return list.all().stream().allMatch(each -> each.hasFailed() || each.knowsNoLeader())
+                && list.all().stream().anyMatch(each -> each.isOpen() || each.hasFailedWithin(LEADER_REDIAL));
+    }
+
     /** Takes new calls. After the client was closed, on any thread. */
     void take(List<Call> calls) {
         if (isClosed) {

@@ -117,6 +117,7 @@ final class ServedGroup {
     boolean awaitsNews() {
         return requests > followed.size()
                 || reportedCluster.equals(ClusterId.NONE)
+                || reportedLeader == null // the client would go on expecting no answers
                 || name.equals(GroupId.DEFAULT.value());
     }
 

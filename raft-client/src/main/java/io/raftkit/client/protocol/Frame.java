@@ -6,12 +6,14 @@ import io.raftkit.client.HostReport;
 import io.raftkit.client.ServerReport;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
 import io.raftkit.model.Published;
 import io.raftkit.transport.netty.wire.ProtocolViolationException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * A request of a client, or the reply. All have the same parts, whose meaning depends on the kind. Encoded as the kind
@@ -131,6 +133,11 @@ public record Frame(Kind kind, long number, long value, String text, Bytes body)
     /** The result in an {@code ANSWER}, with its index. */
     public Applied applied() {
         return new Applied(value, body);
+    }
+
+    /** The cluster that a server names in a frame of the kind {@code ATTACH} or {@code LEADER}. */
+    public ClusterId cluster() {
+        return new ClusterId(UUID.fromString(body.toUtf8()));
     }
 
     /** The bytes with which the frames of a group begin in protocol 2. */

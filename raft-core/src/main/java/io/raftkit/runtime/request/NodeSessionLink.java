@@ -10,6 +10,7 @@ import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.session.LeaderAwareLink;
 import io.raftkit.session.Openings;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** How a session reaches the cluster through a node in its own process. Its timers run on the node's bulk loop. */
-public final class NodeSessionLink implements SessionLink, Openings.Owner {
+public final class NodeSessionLink implements SessionLink, Openings.Owner, LeaderAwareLink {
     private final Openings openings = new Openings(this);
     private final NodeSettings settings;
     private final CommandLimit commandLimit;
@@ -109,6 +110,11 @@ public final class NodeSessionLink implements SessionLink, Openings.Owner {
     @Override
     public ClockReading clocks() {
         return bulk().clocks();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> isLeaderless() {
+        return CompletableFuture.completedFuture(node.get().status().leader() == null);
     }
 
     @Override

@@ -58,10 +58,12 @@ public final class Boundaries {
      * All internal types of other modules that a module uses, below the root package; {@code *} is a package. Adapters
      * name libraries whose version does not fit. The client shares frames and security with the transport, and its port
      * checks session requests. Server and command line share backups and the data directory. Testkit and benchmarks
-     * step the algorithm without a node. The starter leaves a bean alone that another node has.
+     * step the algorithm without a node. The starter leaves a bean alone that another node has. Locks ask
+     * whether there is a leader.
      */
     static final Map<String, Set<String>> SHARED = Map.ofEntries(
             Map.entry("raft-transport-netty", Set.of("libraries.Library")),
+            Map.entry("raft-coordination", Set.of("session.LeaderAwareLink")),
             Map.entry(
                     "raft-storage-mapdb",
                     Set.of("damage.*", "libraries.Library", "store.IdleMark", "store.SharedDisk", "store.SharedStore")),
@@ -74,6 +76,7 @@ public final class Boundaries {
                             "machines.Events",
                             "runtime.request.IndexedAnswer",
                             "session.ExplainedLink",
+                            "session.LeaderAwareLink",
                             "session.Openings",
                             "session.SessionRequest",
                             "transport.netty.wire.*",
