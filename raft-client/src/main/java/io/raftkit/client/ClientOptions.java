@@ -1,6 +1,7 @@
 package io.raftkit.client;
 
 import io.raftkit.client.call.ClientSettings;
+import io.raftkit.client.call.ClientSettings.Callbacks;
 import io.raftkit.model.NodeId;
 import io.raftkit.transport.netty.TlsOptions;
 import java.time.Duration;
@@ -11,8 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** How a {@link RaftClient} connects, and its limits. Immutable: each method returns a changed copy. */
 public final class ClientOptions {
     /** No TLS and no token; 10 s for a query; 64 MiB of pending requests. */
-    public static final ClientOptions DEFAULTS = new ClientOptions(
-            NodeId.of("client"), null, false, new ClientSettings.FixedToken(""), Duration.ofSeconds(10), 64 << 20);
+    public static final ClientOptions DEFAULTS = new ClientOptions(new ClientSettings(
+            NodeId.of("client"),
+            null,
+            false,
+            new ClientSettings.FixedToken(""),
+            Duration.ofSeconds(10),
+            64 << 20,
+            Callbacks.OWN_THREAD_IF_FEW));
 
     private final NodeId name;
     private final @Nullable TlsOptions tls;
@@ -20,20 +27,16 @@ public final class ClientOptions {
     private final Supplier<String> token;
     private final Duration requestTimeout;
     private final long maxPendingBytes;
+    private final Callbacks callbacks;
 
-    private ClientOptions(
-            NodeId name,
-            @Nullable TlsOptions tls,
-            boolean isPlainTextAllowed,
-            Supplier<String> token,
-            Duration requestTimeout,
-            long maxPendingBytes) {
-        this.name = name;
-        this.tls = tls;
-        this.isPlainTextAllowed = isPlainTextAllowed;
-        this.token = token;
-        this.requestTimeout = requestTimeout;
-        this.maxPendingBytes = maxPendingBytes;
+    private ClientOptions(ClientSettings settings) {
+        this.name = settings.name();
+        this.tls = settings.tls();
+        this.isPlainTextAllowed = settings.isPlainTextAllowed();
+        this.token = settings.token();
+        this.requestTimeout = settings.requestTimeout();
+        this.maxPendingBytes = settings.maxPendingBytes();
+        this.callbacks = settings.callbacks();
     }
 
     /**
@@ -42,12 +45,14 @@ public final class ClientOptions {
      * @param nameInCertificate a DNS name in the client's own certificate; do not use the id of a node
      */
     public ClientOptions tls(String nameInCertificate, TlsOptions options) {
-        return new ClientOptions(NodeId.of(nameInCertificate), options, false, token, requestTimeout, maxPendingBytes);
+        return new ClientOptions(new ClientSettings(
+                NodeId.of(nameInCertificate), options, false, token, requestTimeout, maxPendingBytes, callbacks));
     }
 
     /** Allows connections to other hosts without TLS, if every host of the network is trusted. */
     public ClientOptions plainText() {
-        return new ClientOptions(name, null, true, token, requestTimeout, maxPendingBytes);
+        return new ClientOptions(
+                new ClientSettings(name, null, true, token, requestTimeout, maxPendingBytes, callbacks));
     }
 
     /** Sets the token that the servers require, see {@link ClientPortOptions#tokens}. */
@@ -63,8 +68,14 @@ public final class ClientOptions {
      *     fails if it throws or takes more than 3 s.
      */
     public ClientOptions token(Supplier<String> shown) {
-        return new ClientOptions(
-                name, tls, isPlainTextAllowed, Objects.requireNonNull(shown), requestTimeout, maxPendingBytes);
+        return new ClientOptions(new ClientSettings(
+                name,
+                tls,
+                isPlainTextAllowed,
+                Objects.requireNonNull(shown),
+                requestTimeout,
+                maxPendingBytes,
+                callbacks));
     }
 
     /**
@@ -76,7 +87,8 @@ public final class ClientOptions {
         if (timeout.compareTo(Duration.ofMillis(10)) < 0 || timeout.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException("requestTimeout must be 10 ms to 1 hour, not " + timeout);
         }
-        return new ClientOptions(name, tls, isPlainTextAllowed, token, timeout, maxPendingBytes);
+        return new ClientOptions(
+                new ClientSettings(name, tls, isPlainTextAllowed, token, timeout, maxPendingBytes, callbacks));
     }
 
     /**
@@ -89,11 +101,23 @@ public final class ClientOptions {
         if (most < 1 << 20) {
             throw new IllegalArgumentException("maxPendingBytes must be at least 1 MiB, not " + most);
         }
-        return new ClientOptions(name, tls, isPlainTextAllowed, token, requestTimeout, most);
+        return new ClientOptions(
+                new ClientSettings(name, tls, isPlainTextAllowed, token, requestTimeout, most, callbacks));
+    }
+
+    /**
+     * Sets whether all answers complete their futures on one thread that no other client uses, so that callbacks can
+     * keep state in thread-locals. By default, up to eight open clients of a process have such a thread. Further
+     * clients share threads, which needs fewer threads and wake-ups.
+     */
+    public ClientOptions ownCallbackThread(boolean isOwn) {
+        Callbacks chosen = isOwn ? Callbacks.OWN_THREAD : Callbacks.SHARED_THREADS;
+        return new ClientOptions(
+                new ClientSettings(name, tls, isPlainTextAllowed, token, requestTimeout, maxPendingBytes, chosen));
     }
 
     ClientSettings settings() {
-        return new ClientSettings(name, tls, isPlainTextAllowed, token, requestTimeout, maxPendingBytes);
+        return new ClientSettings(name, tls, isPlainTextAllowed, token, requestTimeout, maxPendingBytes, callbacks);
     }
 
     /** Omits the token. */

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * needs only some of the servers, because each forwards commands to the leader and names the other members. All methods
  * may be called from any thread.
  *
- * <p>The clients of a process share their threads. The answers of one client complete their futures one at a time, so a
+ * <p>Answers complete their futures one at a time, on a {@linkplain ClientOptions#ownCallbackThread callback thread}. A
  * dependent stage that blocks holds up that client, but no other. In such a stage, {@code get} and {@code join} on a
  * future of the same client throw {@link IllegalStateException}.
  *

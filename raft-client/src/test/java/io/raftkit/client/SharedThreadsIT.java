@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The clients of one process share threads, and do not depend on each other. */
 @Isolated("counts the threads and the heap of the process")
@@ -38,6 +40,7 @@ class SharedThreadsIT {
     private final List<RaftClient> clients = new ArrayList<>();
     private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
     private final AtomicInteger blocked = new AtomicInteger();
+    private ClientOptions options = PATIENT.ownCallbackThread(false);
 
     @AfterEach
     void close() {
@@ -47,7 +50,7 @@ class SharedThreadsIT {
     }
 
     private RaftClient connect() {
-        clients.add(RaftClient.connect(PATIENT, cluster.serversFrom(leader)));
+        clients.add(RaftClient.connect(options, cluster.serversFrom(leader)));
         return clients.get(clients.size() - 1);
     }
 
@@ -80,7 +83,44 @@ class SharedThreadsIT {
     }
 
     @Test
-    void blockedCallbacksHarmNoOtherClient() {
+    void byDefaultEachOfAFewClientsHasOneCallbackThreadOfItsOwn() {
+        options = PATIENT;
+        for (int i = 0; i < 10; i++) {
+            connect().close(); // closed clients do not count
+        }
+        assertOwnThreads(3);
+    }
+
+    @Test
+    void anyNumberOfClientsCanAskForTheirOwnCallbackThread() {
+        options = ClientOptions.DEFAULTS.ownCallbackThread(true).requestTimeout(Duration.ofHours(1));
+        assertOwnThreads(12);
+    }
+
+    private void assertOwnThreads(int count) {
+        List<RaftClient> some = Stream.generate(this::connect).limit(count).toList();
+        List<Thread> threads = callbackThreads(some);
+        assertThat(threads).doesNotHaveDuplicates();
+        for (int round = 0; round < 5; round++) {
+            assertThat(callbackThreads(some)).isEqualTo(threads);
+        }
+        some.forEach(RaftClient::close);
+        cluster.await("the end of the threads", () -> threads.stream().noneMatch(Thread::isAlive));
+    }
+
+    private List<Thread> callbackThreads(List<RaftClient> some) {
+        long index = get(cluster.node(leader).readIndex());
+        List<CompletableFuture<Thread>> seen = some.stream()
+                .map(client -> client.events(index).thenApply(events -> Thread.currentThread()))
+                .toList();
+        publish("a");
+        return seen.stream().map(this::poll).toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void blockedCallbacksHarmNoOtherClient(boolean hasOwnThread) {
+        options = PATIENT.ownCallbackThread(hasOwnThread);
         blockCallbacks(connectToEachLoop(), "a");
         CompletableFuture<Bytes> heldUp = clients.get(0).query(Bytes.EMPTY);
         assertThat(get(get(Session.open(connect())).propose(Bytes.utf8("b")))).isEqualTo(Bytes.utf8("b@2"));
@@ -105,8 +145,10 @@ class SharedThreadsIT {
         }
     }
 
-    @Test
-    void aCallbackMayWaitForOtherClientsAndCloseAny() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCallbackMayWaitForOtherClientsAndCloseAny(boolean hasOwnThread) {
+        options = PATIENT.ownCallbackThread(hasOwnThread);
         List<RaftClient> others = connectToEachLoop();
         RaftClient client = connect();
         CompletableFuture<?> own = client.events(1_000);
@@ -155,7 +197,7 @@ class SharedThreadsIT {
     @Test
     void clientsWithCertificateFilesHaveNoThreadsOfTheirOwn(@TempDir Path directory) throws Exception {
         Authority authority = new Authority("ours", directory);
-        ClientOptions options = PATIENT.tls("alice", authority.tls(authority, "alice"));
+        options = PATIENT.tls("alice", authority.tls(authority, "alice"));
         for (int i = 0; i < 20; i++) {
             clients.add(RaftClient.connect(options, cluster.servers()));
         }
@@ -165,8 +207,10 @@ class SharedThreadsIT {
     }
 
     /** Alone, a client ends its loop as well. */
-    @Test
-    void requestsThatRaceWithCloseAllComplete() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void requestsThatRaceWithCloseAllComplete(boolean hasOwnThread) {
+        options = PATIENT.ownCallbackThread(hasOwnThread);
         for (int round = 0; round < 40; round++) {
             if (round == 20) {
                 connectToEachLoop();
@@ -258,6 +302,7 @@ class SharedThreadsIT {
     @Test
     @Tag("full")
     void twoThousandClientsWithSessionsNeedFewThreadsAndLittleHeap() {
+        options = PATIENT;
         get(get(Session.open(connect())).propose(Bytes.utf8("a")));
         int threadsBefore = Thread.getAllStackTraces().size();
         long heapBefore = usedHeap();

@@ -13,7 +13,15 @@ public record ClientSettings(
         boolean isPlainTextAllowed,
         Supplier<String> token,
         Duration requestTimeout,
-        long maxPendingBytes) {
+        long maxPendingBytes,
+        Callbacks callbacks) {
+
+    /** Where the answers of a client complete their futures. */
+    public enum Callbacks {
+        OWN_THREAD,
+        OWN_THREAD_IF_FEW,
+        SHARED_THREADS
+    }
 
     /** A token that cannot block, so that a connection needs no thread to ask for it. */
     public static final class FixedToken implements Supplier<String> {

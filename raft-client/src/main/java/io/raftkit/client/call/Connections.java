@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** What all groups of a client share: its event loop, its memory, and one connection to each address. */
 public final class Connections {
@@ -51,6 +52,9 @@ public final class Connections {
     /** Completes futures, and so runs the callbacks of the application. */
     private final Lane answers;
 
+    /** Runs {@link #answers}; null if the shared threads do. */
+    private final @Nullable OwnThread ownThread;
+
     /** For deadlines and sessions, which go on while a callback blocks. */
     private final Lane timer;
 
@@ -67,10 +71,12 @@ public final class Connections {
         this.apart = new CallbackThreads(thread + "-callback");
         this.balancer = new Balancer(this, servers);
         this.addresses = new AddressBook(servers, balancer);
+        OwnThread own = OwnThread.startFor(options.callbacks(), thread + "-answers");
+        this.ownThread = own;
         this.threads = ClientThreads.OF_PROCESS.acquire();
         this.loop = threads.loop();
-        this.answers = new Lane(threads, log);
-        this.timer = new Lane(threads, log);
+        this.answers = new Lane(own == null ? threads::submit : lane -> own.submit(lane, threads), log);
+        this.timer = new Lane(threads::submit, log);
     }
 
     ClientSettings options() {
@@ -255,17 +261,28 @@ public final class Connections {
         Promise<Boolean> wasLast = ImmediateEventExecutor.INSTANCE.newPromise();
         execute(() -> {
             log.guard(this::leaveLoop);
-            answers.add(() -> wasLast.trySuccess(ClientThreads.OF_PROCESS.release(threads)));
+            answers.add(() -> wasLast.trySuccess(releaseThreads()));
         });
-        if (!isOwnThread()
-                && wasLast.awaitUninterruptibly(SharedLoop.CLOSE_SECONDS, TimeUnit.SECONDS)
-                && wasLast.getNow()) {
-            threads.awaitEnd();
+        if (!isOwnThread() && wasLast.awaitUninterruptibly(SharedLoop.CLOSE_SECONDS, TimeUnit.SECONDS)) {
+            if (ownThread != null) {
+                ownThread.awaitEnd();
+            }
+            if (wasLast.getNow()) {
+                threads.awaitEnd();
+            }
         }
         deliver(() -> {
             apart.awaitEnd();
             security.close();
         });
+    }
+
+    /** Returns whether this was the last client of its loop. */
+    private boolean releaseThreads() {
+        if (ownThread != null) {
+            ownThread.shutDown();
+        }
+        return ClientThreads.OF_PROCESS.release(threads);
     }
 
     private void leaveLoop() {

@@ -4,16 +4,17 @@ import io.raftkit.transport.netty.wire.TransportLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tasks of one client that may block. They run one at a time, in their order, on threads of a {@link SharedLoop}. */
+/** Tasks of one client that may block. They run one at a time, in their order. */
 final class Lane {
     /** For each such time that its average task has taken, a lane takes one turn on a thread of its own. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long MAX_SLOW_TURNS = 100;
 
-    private final SharedLoop threads;
+    private final Consumer<Lane> scheduler;
     private final TransportLog log;
     private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
 
@@ -24,8 +25,9 @@ final class Lane {
 
     private volatile @Nullable Thread running;
 
-    Lane(SharedLoop threads, TransportLog log) {
-        this.threads = threads;
+    /** {@code scheduler} has {@link #takeTurn} called once, by a {@link SharedLoop} or an {@link OwnThread}. */
+    Lane(Consumer<Lane> scheduler, TransportLog log) {
+        this.scheduler = scheduler;
         this.log = log;
     }
 
@@ -37,7 +39,7 @@ final class Lane {
             }
             hasTurn = true;
         }
-        threads.submit(this);
+        scheduler.accept(this);
     }
 
     boolean isCurrentThread() {
@@ -63,7 +65,7 @@ final class Lane {
         running = null;
         Thread.interrupted(); // an interrupt must not reach another client
         if (endTurn((System.nanoTime() - start) / batch.size())) {
-            threads.submit(this);
+            scheduler.accept(this);
         }
     }
 

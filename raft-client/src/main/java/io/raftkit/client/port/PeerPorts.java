@@ -5,6 +5,7 @@ import io.raftkit.client.admin.HostOperations;
 import io.raftkit.client.admin.OtherHosts;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.ClientSettings;
+import io.raftkit.client.call.ClientSettings.Callbacks;
 import io.raftkit.client.call.Connections;
 import io.raftkit.client.call.PortHosts;
 import io.raftkit.client.call.SingleCall;
@@ -112,8 +113,8 @@ final class PeerPorts implements Function<String, OtherHosts>, AutoCloseable {
     }
 
     private Connections connect(Key key) {
-        ClientSettings settings =
-                new ClientSettings(self, tls, isPlainTextAllowed, key::token, LIMIT, Limits.MAX_FRAME_BYTES);
+        ClientSettings settings = new ClientSettings(
+                self, tls, isPlainTextAllowed, key::token, LIMIT, Limits.MAX_FRAME_BYTES, Callbacks.SHARED_THREADS);
         Connections created = new Connections(settings, List.copyOf(key.ports().values()));
         open.add(created);
         created.scheduleOnTimer(LIMIT, () -> retire(key, created));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.client.ClientPortOptions;
 import io.raftkit.client.RaftClient;
+import io.raftkit.client.call.ClientSettings.Callbacks;
 import io.raftkit.client.port.Advertisement;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
@@ -23,7 +24,14 @@ import org.junit.jupiter.api.Test;
 /** Which addresses a client learns. Nothing is dialled. */
 class ServerListTest {
     private final Connections connections = new Connections(
-            new ClientSettings(NodeId.of("client"), null, false, () -> "", Duration.ofSeconds(10), 1 << 20),
+            new ClientSettings(
+                    NodeId.of("client"),
+                    null,
+                    false,
+                    () -> "",
+                    Duration.ofSeconds(10),
+                    1 << 20,
+                    Callbacks.SHARED_THREADS),
             endpoints("n1=a:1", "n2=b:1"));
     private final Servers client = connections.calls("default").servers();
 

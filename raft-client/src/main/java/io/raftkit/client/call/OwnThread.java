@@ -1,0 +1,78 @@
+package io.raftkit.client.call;
+
+import io.raftkit.client.call.ClientSettings.Callbacks;
+import java.util.Objects;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A thread that runs the callbacks of one client, and of no other, until that client is closed. */
+final class OwnThread {
+    /** So many open clients of a process get a thread by default. More would cost a wake-up for almost each answer. */
+    private static final Semaphore BY_DEFAULT = new Semaphore(8);
+
+    private final String name;
+    private final boolean isByDefault;
+
+    /** Its queue holds at most the next turn of one lane. */
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            this::newThread,
+            (late, ended) -> newThread(late).start()); // fails a request that has raced with the close
+
+    private volatile @Nullable Thread thread;
+
+    private OwnThread(String name, boolean isByDefault) {
+        this.name = name;
+        this.isByDefault = isByDefault;
+    }
+
+    /** Starts the thread of a new client; returns null if the client shares threads. */
+    static @Nullable OwnThread startFor(Callbacks wanted, String name) {
+        boolean isByDefault = wanted == Callbacks.OWN_THREAD_IF_FEW && BY_DEFAULT.tryAcquire();
+        if (!isByDefault && wanted != Callbacks.OWN_THREAD) {
+            return null;
+        }
+        OwnThread own = new OwnThread(name, isByDefault);
+        own.executor.prestartCoreThread(); // inherits from the creator of the client, not from the shared loop
+        return own;
+    }
+
+    private Thread newThread(Runnable work) {
+        Thread created = new Thread(work, name);
+        created.setDaemon(true);
+        thread = created;
+        return created;
+    }
+
+    /** Gives the lane one turn. The thread is woken once, after the event loop has read all its sockets. */
+    void submit(Lane lane, SharedLoop shared) {
+        if (shared.loop().inEventLoop()) {
+            shared.execute(() -> executor.execute(lane::takeTurn));
+        } else {
+            executor.execute(lane::takeTurn);
+        }
+    }
+
+    /** Lets the thread end after its present turn. Called once. */
+    void shutDown() {
+        executor.shutdown();
+        if (isByDefault) {
+            BY_DEFAULT.release();
+        }
+    }
+
+    void awaitEnd() {
+        try {
+            TimeUnit.SECONDS.timedJoin(Objects.requireNonNull(thread), SharedLoop.CLOSE_SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
