@@ -83,6 +83,8 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <kotlin.version>1.9.25</kotlin.version>
+    <lincheck.kotlin.version>2.2.0</lincheck.kotlin.version>
+    <lincheck.version>3.7</lincheck.version>
     <logback.version>1.6.6</logback.version>
     <lz4.version>1.13.0</lz4.version>
     <mapdb.version>3.1.0</mapdb.version>
@@ -275,6 +277,21 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency> <!-- only for modules without MapDB: they set kotlin.version to lincheck.kotlin.version -->
+        <groupId>org.jetbrains.lincheck</groupId>
+        <artifactId>lincheck</artifactId>
+        <version>${lincheck.version}</version>
+        <exclusions>
+          <exclusion> <!-- AssertJ brings a newer version -->
+            <groupId>net.bytebuddy</groupId>
+            <artifactId>byte-buddy</artifactId>
+          </exclusion>
+          <exclusion> <!-- its libraries disagree on the version -->
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -12,6 +12,11 @@
   <name>RaftKit: raft-client</name>
   <description>Access to a cluster from processes that host no node.</description>
 
+  <properties>
+    <!-- Only tests use Kotlin here, so this version never reaches MapDB. -->
+    <kotlin.version>${lincheck.kotlin.version}</kotlin.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.raftkit</groupId>
@@ -45,6 +50,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

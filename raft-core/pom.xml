@@ -12,6 +12,11 @@
   <name>RaftKit: raft-core</name>
   <description>The Raft algorithm, its runtime, its ports, the codec, and ports that live in memory.</description>
 
+  <properties>
+    <!-- Only tests use Kotlin here, so this version never reaches MapDB. -->
+    <kotlin.version>${lincheck.kotlin.version}</kotlin.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.google.dagger</groupId>
@@ -57,6 +62,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
