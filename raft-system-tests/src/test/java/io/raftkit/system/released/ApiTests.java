@@ -10,6 +10,7 @@ import io.raftkit.system.structure.Boundaries;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +23,7 @@ final class ApiTests {
 
     private final JavaClasses released;
     private final JavaClasses current = classes(Build.CURRENT, "classes");
+    private final Set<String> leftOut = new TreeSet<>();
 
     ApiTests(Build release) {
         released = classes(release, "classes", "test-classes");
@@ -35,6 +37,11 @@ final class ApiTests {
                 .map(JavaClass::getName)
                 .sorted()
                 .toList();
+    }
+
+    /** The tests that {@link #of} has left out so far, because they use internal parts that have changed. */
+    Set<String> leftOut() {
+        return leftOut;
     }
 
     private boolean testsApi(JavaClass test) {
@@ -57,7 +64,7 @@ final class ApiTests {
         boolean links = types.stream().allMatch(type -> current.contain(type.getName()))
                 && members.stream().allMatch(this::stillExists);
         if (!links) {
-            System.out.println("left out, because it uses internal parts that have changed: " + test.getName());
+            leftOut.add(test.getName());
         }
         return links;
     }

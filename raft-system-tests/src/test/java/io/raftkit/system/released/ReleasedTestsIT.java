@@ -25,19 +25,20 @@ import org.junit.platform.console.ConsoleLauncher;
 @Tag("releases")
 class ReleasedTestsIT {
     private static final Path CORRECTED = Path.of("released/corrected.txt");
+    private static final Path LEFT_OUT = Path.of("released/left-out.txt");
 
-    /** Tests of the release's own files and fixtures, which would not touch this build. */
+    /** Tests of the release's own files, version and fixtures, and of its samples, which this build checks itself. */
     private static final Pattern OF_THE_CHECKOUT =
-            Pattern.compile("\\.system\\.(structure|manual|consumers|planted|released)\\."
-                    + "|\\.(Licences|Launcher|LeakRecorder)(IT|Test)");
+            Pattern.compile("\\.system\\.(structure|manual|consumers|planted|released|stored)\\."
+                    + "|\\.(Licences|Launcher|LeakRecorder|RaftKitVersion)(IT|Test)");
 
     private static final Pattern PASSED = Pattern.compile("\\d+ tests successful");
 
     @TestFactory
     Stream<DynamicTest> testsOfTheReleasePass() throws IOException {
         List<Release> all = Release.all();
-        Release release = new Release(
-                System.getProperty("raftkit.release", all.get(all.size() - 1).version()));
+        Release last = all.get(all.size() - 1);
+        Release release = new Release(System.getProperty("raftkit.release", last.version()));
         ApiTests tests = new ApiTests(release.build());
         List<DynamicTest> runs = new ArrayList<>();
         for (String module : release.build().modules()) {
@@ -51,7 +52,17 @@ class ReleasedTestsIT {
                     .forEach((tags, some) -> runs.add(dynamicTest(module, () -> run(release, module, some, tags))));
         }
         assertThat(runs).as("modules with tests of the API").isNotEmpty();
+        System.out.println("left out, because they use internal parts that have changed: " + tests.leftOut());
+        if (release.equals(last)) {
+            runs.add(0, dynamicTest("only the listed tests are left out", () -> assertListed(tests, release)));
+        }
         return runs.stream();
+    }
+
+    private static void assertListed(ApiTests tests, Release release) throws IOException {
+        assertThat(tests.leftOut())
+                .as("tests of %s whose internal parts have changed. Keep those parts, or update %s", release, LEFT_OUT)
+                .containsExactlyInAnyOrderElementsOf(listed(LEFT_OUT, "[\\w.]+", release));
     }
 
     /** The long simulations, crash tests and the whole matrix would double the time. */
@@ -90,13 +101,17 @@ class ReleasedTestsIT {
 
     /** The tests that expect a result which was corrected since, as {@code Class#method}. */
     private static List<String> corrected(Release release) throws IOException {
-        List<String> lines = Files.readAllLines(CORRECTED).stream()
+        return listed(CORRECTED, "[\\w$]+#\\w+", release);
+    }
+
+    private static List<String> listed(Path file, String testPattern, Release release) throws IOException {
+        List<String> lines = Files.readAllLines(file).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .toList();
         assertThat(lines)
                 .allSatisfy(line -> assertThat(line)
-                        .as("a line of %s has a version, Class#method, and the reason", CORRECTED)
-                        .matches("[\\d.]+ [\\w$]+#\\w+ \\S.+"));
+                        .as("a line of %s has a version, a test, and the reason", file)
+                        .matches("[\\d.]+ " + testPattern + " \\S.+"));
         return lines.stream()
                 .map(line -> line.split(" ", 3))
                 .filter(parts -> parts[0].equals(release.version()))

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A server returns to 0.3.0 while its feature level is held, and loses nothing by an attempt after that. */
+/** A server returns to a release while its feature level is held, and loses nothing by an attempt after that. */
 @Tag("releases")
 class WayBackIT {
     private final Build release = new Release("0.3.0").build();
@@ -43,6 +44,14 @@ class WayBackIT {
         }
         assertThat(checksums(directory)).isEqualTo(before);
         serve(member, Build.CURRENT, state);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--state=heap", "--state=disk"})
+    void releaseOfLevelThreeOpensDataOfThatLevel(String state, @TempDir Path directory) throws Exception {
+        Member member = ExampleServer.cluster(directory, 1).get(0);
+        serve(member, Build.CURRENT, state, "--newest-features=" + Levels.SHAPES);
+        serve(member, new Release("0.4.0").build(), state);
     }
 
     /** Finds all earlier pairs, and adds one to a snapshot and one to the log. */

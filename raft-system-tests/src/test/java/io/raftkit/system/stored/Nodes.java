@@ -1,10 +1,13 @@
 package io.raftkit.system.stored;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Eventually;
 import io.raftkit.memory.MemoryNetwork;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
@@ -19,12 +22,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Lone nodes with small segments, whose log ends at a snapshot, so that a start needs both. */
 final class Nodes {
     /** Only a name: the transport is in memory. */
     static final String SELF = "n1=127.0.0.1:1";
+
+    static final List<Endpoint> THREE = Stream.of(SELF, "n2=127.0.0.1:2", "n3=127.0.0.1:3")
+            .map(Endpoint::parse)
+            .toList();
 
     private static final NodeId ID = NodeId.of("n1");
 
@@ -68,6 +76,45 @@ final class Nodes {
             return status.isLeader() && status.lastApplied() == status.lastIndex();
         });
         return node;
+    }
+
+    /** Builders for {@link #THREE} on one network, for the formats that one member cannot write. */
+    static List<RaftServerBuilder> three(Path directory, Function<Path, RaftServerBuilder> server) {
+        MemoryNetwork network = new MemoryNetwork();
+        String[] members = THREE.stream().map(Endpoint::toString).toArray(String[]::new);
+        return THREE.stream()
+                .map(Endpoint::id)
+                .map(id -> server.apply(directory.resolve(id.value()))
+                        .id(id.value())
+                        .members(members)
+                        .transport(network.transport(id)))
+                .toList();
+    }
+
+    /** Waits until the node, which need not lead, reports that it is ready. */
+    static RaftNode serving(RaftNode node) {
+        Eventually.holds(
+                "a ready node",
+                () -> node.failure().isPresent() || node.health().isReady());
+        assertThat(node.failure()).isEmpty();
+        return node;
+    }
+
+    /** Waits until this version of the application is active, at a feature level with declarations. */
+    static void awaitVersion(RaftNode node, int version) {
+        Eventually.holds(
+                "version " + version,
+                () -> node.status().configuration().levels().covers(new Levels(Levels.SHAPES, version)));
+        ready(node);
+    }
+
+    static void assertRefused(RaftServerBuilder builder, String reason) {
+        assertThatThrownBy(() -> {
+                    try (RaftServer server = builder.start()) {
+                        serving(server.node());
+                    }
+                })
+                .hasMessageContaining(reason);
     }
 
     /** The files below a directory whose paths match, in order. */

@@ -30,6 +30,22 @@ final class Samples {
             samples.put("rocksdb", new RocksDbSample());
             samples.put("leases", new LeasesSample());
         }
+        if (isAtLeast(version, "0.4.0")) {
+            samples.put("declared", new DeclaredSample());
+            samples.put("bit-set", new BitSetSample());
+            samples.put("confirmed", new ConfirmedSample());
+            samples.put("protobuf", new ProtobufSample());
+            samples.put("missed", new MissedSample());
+            samples.put("moved", new MovedSample());
+            samples.put("outvoted", new OutvotedSample());
+            samples.put("backups", new BackupsSample());
+            samples.put("all-groups", new AllGroupsSample());
+            samples.put("placement", new PlacementSample());
+            samples.put("lock-timeout", new LockTimeoutSample());
+            samples.put("upgrade-test", new UpgradeTestSample());
+            samples.put("mapdb-garbage", new MapDbGarbageSample());
+            samples.put("state-notes", new StateNotesSample());
+        }
         return samples;
     }
 
