@@ -66,6 +66,10 @@
     <!-- For tests that end before the optimizing compiler pays off. -->
     <test.brief.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.brief.jvm>
     <argLine>${test.brief.jvm}</argLine>
+    <!-- For simulations, which are long enough for that compiler except in the quick tier. See the profiles. -->
+    <test.simulation.jvm>${test.brief.jvm}</test.simulation.jvm>
+    <!-- Integration tests mostly wait, so two JVMs run them. -->
+    <test.integration.forks>2</test.integration.forks>
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -561,6 +565,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
+          <forkCount>${test.integration.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
           <useModulePath>false</useModulePath>
           <excludedGroups>${test.excluded}</excludedGroups>
@@ -692,6 +697,7 @@
         <lint.phase>initialize</lint.phase>
         <lint.argument>${errorprone.argument}</lint.argument>
         <test.excluded>soak,releases</test.excluded>
+        <test.simulation.jvm>-XX:+UseSerialGC</test.simulation.jvm>
       </properties>
     </profile>
     <profile>
@@ -699,6 +705,7 @@
       <id>soak</id>
       <properties>
         <test.excluded>releases</test.excluded>
+        <test.simulation.jvm>-XX:+UseSerialGC</test.simulation.jvm>
       </properties>
     </profile>
     <profile>
@@ -710,6 +717,7 @@
         </property>
       </activation>
       <properties>
+        <test.simulation.jvm>-XX:+UseSerialGC</test.simulation.jvm>
         <test.excluded>nothing</test.excluded>
       </properties>
     </profile>

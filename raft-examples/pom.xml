@@ -14,6 +14,8 @@
 
   <properties>
     <raftkit.main>io.raftkit.examples.Main</raftkit.main>
+    <!-- Its programs look for free ports, and another JVM could take those before they listen. -->
+    <test.integration.forks>1</test.integration.forks>
     <maven.javadoc.skip>true</maven.javadoc.skip> <!-- not published -->
   </properties>
 

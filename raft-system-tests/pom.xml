@@ -134,7 +134,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Many small worlds, each on one thread: nothing for a collector to do beside them. -->
-          <argLine>-XX:+UseSerialGC</argLine>
+          <argLine>${test.simulation.jvm}</argLine>
           <!-- Simulated nodes would log each of their faults. -->
           <classpathDependencyExcludes>ch.qos.logback:logback-classic</classpathDependencyExcludes>
           <systemPropertyVariables>
@@ -171,6 +171,24 @@
             <raftkit.repository>${settings.localRepository}</raftkit.repository>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <execution>
+            <id>default</id>
+            <configuration>
+              <excludedGroups>serial,${test.excluded}</excludedGroups>
+            </configuration>
+          </execution>
+          <execution> <!-- tests that cannot share the machine with a second JVM of tests -->
+            <id>serial</id>
+            <goals>
+              <goal>integration-test</goal>
+            </goals>
+            <configuration>
+              <excludedGroups>!serial,${test.excluded}</excludedGroups>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

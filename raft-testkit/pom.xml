@@ -50,7 +50,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Many small worlds, each on one thread: nothing for a collector to do beside them. -->
-          <argLine>-XX:+UseSerialGC</argLine>
+          <argLine>${test.simulation.jvm}</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Following the events of a state machine that publishes each command, on three nodes in virtual time. */
@@ -108,6 +109,7 @@ class EventsTest {
     }
 
     @Test
+    @Tag("full")
     void aServerKeepsOnlyTheLatestEvents() {
         String large = "x".repeat(600 << 10);
         long first = write(large);

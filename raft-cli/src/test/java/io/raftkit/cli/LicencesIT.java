@@ -10,9 +10,11 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The runnable jar is published, so it must contain the licences of its libraries. */
+@Tag("full")
 class LicencesIT {
     private final ZipFile jar;
 

@@ -27,10 +27,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands for the directory of a program that has built its node itself. */
+@Tag("full")
 class OfflineCommandsTest {
     private static final NodeId ID = NodeId.of("east-1");
 

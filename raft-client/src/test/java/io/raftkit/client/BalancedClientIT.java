@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that have one address without an id. */
+@Tag("full")
 class BalancedClientIT {
     private static final ClientOptions OPTIONS = ClientOptions.DEFAULTS.requestTimeout(Duration.ofMinutes(2));
 
@@ -69,7 +70,6 @@ class BalancedClientIT {
     }
 
     @Test
-    @Tag("full")
     void aServerThatHangsBehindTheBalancerHoldsUpNoClient() throws IOException {
         try (ServedCluster cluster = new ServedCluster(HIDDEN);
                 Relay hung = new Relay(cluster.server("n1"));
@@ -124,7 +124,6 @@ class BalancedClientIT {
     }
 
     @Test
-    @Tag("full")
     void onlyTheCertificateOfAServerIsAcceptedWithoutAnId(@TempDir Path files) throws Exception {
         Authority members = new Authority("members", files);
         Authority clients = new Authority("clients", files);
@@ -142,7 +141,6 @@ class BalancedClientIT {
     }
 
     @Test
-    @Tag("full")
     void aTrustManagerThatJudgesOnlyHandshakesDoesNotWaiveTheNameOfTheHost(@TempDir Path files) throws Exception {
         Authority shared = new Authority("shared", files);
         X509TrustManager onlyInHandshakes = new X509TrustManager() {

@@ -11,8 +11,10 @@ import io.raftkit.testkit.cluster.TestCluster;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class BusyServerIT {
     @Test
     void aQueryIsNotRepeatedAfterTheFailuresOfABusyStateMachine() {

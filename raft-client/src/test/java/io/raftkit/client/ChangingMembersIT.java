@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients of a cluster whose servers are replaced, or which ends in a recovery. */
 @Timeout(600)
+@Tag("full")
 class ChangingMembersIT {
     private final MemoryNetwork network = new MemoryNetwork();
     private final Map<String, Server> servers = new HashMap<>();
@@ -101,7 +102,6 @@ class ChangingMembersIT {
     }
 
     @Test
-    @Tag("full")
     void anIdleClientFindsTheClusterAfterAllServersWereReplaced() {
         RaftNode last = server("n1").start(among("n1"));
         try (RaftClient client = RaftClient.connect(server("n1").address.toString())) {
@@ -135,7 +135,6 @@ class ChangingMembersIT {
     }
 
     @Test
-    @Tag("full")
     void aClientClosesAfterARecoveryAlthoughAListedServerStaysDown() {
         server("n1").start(among("n1", "n2"));
         server("n2").start(among("n1", "n2"));

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One client for the groups of several hosts. */
+@Tag("full")
 class GroupClientIT {
     /** No test may wait for this time: the failures that they expect come at once. */
     private static final ClientOptions OPTIONS = ClientOptions.DEFAULTS.requestTimeout(Duration.ofMinutes(10));
@@ -119,7 +120,6 @@ class GroupClientIT {
     }
 
     @Test
-    @Tag("full")
     void aRemovedGroupEndsItsSessionsAndItsSuccessorGetsNoneOfTheirCommands() {
         try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS);
                 RaftClient client = hosts.connect(OPTIONS, "n1", "n2")) {
@@ -144,7 +144,6 @@ class GroupClientIT {
     }
 
     @Test
-    @Tag("full")
     void aStuckGroupLeavesMemoryAndConnectionToTheOthers() throws IOException {
         try (ServedHosts hosts = new ServedHosts(1, ClientPortOptions.DEFAULTS);
                 Relay relay = new Relay(hosts.clientPort("n1"));
@@ -176,7 +175,6 @@ class GroupClientIT {
     }
 
     @Test
-    @Tag("full")
     void anOldReplicaKeepsNoClientFromTheGroupThatHasReplacedIt() {
         try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS);
                 RaftClient earlier = hosts.connect(OPTIONS.requestTimeout(Duration.ofSeconds(2)), "n1", "n2")) {
@@ -199,7 +197,6 @@ class GroupClientIT {
     }
 
     @Test
-    @Tag("full")
     void aRestoredGroupOverrulesItsFormerClusterThatStillHasALeader() throws IOException {
         try (ServedHosts hosts = new ServedHosts(3, ClientPortOptions.DEFAULTS);
                 RaftClient earlier = hosts.connect(OPTIONS, "n1", "n2", "n3");
@@ -217,7 +214,6 @@ class GroupClientIT {
     }
 
     @Test
-    @Tag("full")
     void aSessionAtSupersededReplicasFailsWithTheCause() throws IOException {
         try (ServedHosts hosts = new ServedHosts(3, ClientPortOptions.DEFAULTS);
                 RaftClient client = hosts.connect(OPTIONS, "n1", "n2")) {
@@ -274,7 +270,6 @@ class GroupClientIT {
     }
 
     @Test
-    @Tag("full")
     void aForgottenGroupChangesItsClusterOnlyWithAFailure() {
         try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS);
                 RaftClient client = hosts.connect(OPTIONS, "n1");
@@ -343,7 +338,6 @@ class GroupClientIT {
     }
 
     @Test
-    @Tag("full")
     void idleGroupsAndTheirWatchesCauseNoTraffic() throws IOException {
         int groups = Integer.getInteger("raftkit.groups", 200);
         try (ServedHosts hosts = new ServedHosts(1, ClientPortOptions.DEFAULTS);
@@ -374,7 +368,6 @@ class GroupClientIT {
     }
 
     @Test
-    @Tag("full")
     void commandsAreAppliedOnceWhileAllReplicasMoveAndTheListedHostEnds() {
         try (ServedHosts hosts = new ServedHosts(6, ClientPortOptions.DEFAULTS);
                 RaftClient client = hosts.connect(OPTIONS, "n1");

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The port of a host, seen by a client that writes its frames itself. */
+@Tag("full")
 class HostPortIT {
     private static final String LOCAL = Consistency.LOCAL.toString();
 
@@ -104,7 +105,6 @@ class HostPortIT {
     }
 
     @Test
-    @Tag("full")
     void aStuckGroupIsRefusedAtItsShareAndThePortGoesOnReading() throws Exception {
         hosts.create("stuck", "n1");
         hosts.create("healthy", "n1");

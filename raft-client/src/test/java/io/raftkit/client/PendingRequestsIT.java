@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** Requests that are pending while callbacks block, callers give up, or the port stops. */
 @SuppressWarnings("FutureReturnValueIgnored") // callbacks return the futures that the tests check
 @Timeout(600)
+@Tag("full")
 class PendingRequestsIT {
     private static final Consistency NEVER = Consistency.atLeast(Long.MAX_VALUE / 2);
 
@@ -70,7 +71,6 @@ class PendingRequestsIT {
     }
 
     @Test
-    @Tag("full")
     void deadlinesFireWhileCallbacksBlock() {
         try (RaftClient client = connect(Duration.ofSeconds(2))) {
             Session session = get(Session.open(client));

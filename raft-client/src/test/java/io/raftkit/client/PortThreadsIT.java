@@ -25,11 +25,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A port whose connections are on several threads. */
 @Timeout(600)
+@Tag("full")
 class PortThreadsIT {
     private static final String TOKEN = "the token to write";
     private static final int CLIENTS = 3 * PORT_THREADS;

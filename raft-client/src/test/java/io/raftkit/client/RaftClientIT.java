@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients of three servers, which stop and start again meanwhile. */
 @Timeout(600)
+@Tag("full")
 class RaftClientIT {
     private final ServedCluster cluster = new ServedCluster(ClientPortOptions.DEFAULTS);
     private final RaftClient client = RaftClient.connect(ClientOptions.DEFAULTS, cluster.servers());
@@ -120,7 +121,6 @@ class RaftClientIT {
     }
 
     @Test
-    @Tag("full")
     void eventsAreFollowedElsewhereWhenTheirServerHasLostTheOthers() {
         try (RaftClient other = RaftClient.connect(ClientOptions.DEFAULTS, List.of(cluster.server("n2")))) {
             Session session = get(Session.open(other));
@@ -145,7 +145,6 @@ class RaftClientIT {
     }
 
     @Test
-    @Tag("full")
     void aClientWaitsForServersAndSaysWhichItTried() {
         get(Session.open(client)); // the first one of a cluster needs all members
         cluster.stop("n1");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
+@Tag("full")
 class RemoteBackupIT {
     private static final String LARGE = "x".repeat(700_000);
 
@@ -57,7 +58,6 @@ class RemoteBackupIT {
     }
 
     @Test
-    @Tag("full")
     void serverThatIsCutOffMakesNoBackupButAnotherOneDoes() throws IOException {
         try (ServedCluster cluster = new ServedCluster(ClientPortOptions.DEFAULTS)) {
             String cutOff = cluster.follower();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hosts without a server, which have only their client ports. */
+@Tag("full")
 class RemoteHostsIT {
     private static final NodeId N1 = NodeId.of("n1");
 
@@ -34,7 +35,6 @@ class RemoteHostsIT {
     }
 
     @Test
-    @Tag("full")
     void hostAsksTheOthersOverTlsBeforeItCreatesOrJoinsAGroup(@TempDir Path directory) throws Exception {
         Authority authority = new Authority("ca", directory);
         String token = "the token to administer";

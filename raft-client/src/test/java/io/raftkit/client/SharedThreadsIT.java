@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The clients of one process share threads, and do not depend on each other. */
 @Isolated("counts the threads and the heap of the process")
 @Timeout(600)
+@Tag("full")
 class SharedThreadsIT {
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     private static final ClientOptions PATIENT = ClientOptions.DEFAULTS.requestTimeout(Duration.ofHours(1));
@@ -300,7 +301,6 @@ class SharedThreadsIT {
      * KiB: it guards against a buffer or table of that size for each client or connection, not against a few fields.
      */
     @Test
-    @Tag("full")
     void twoThousandClientsWithSessionsNeedFewThreadsAndLittleHeap() {
         options = PATIENT;
         get(get(Session.open(connect())).propose(Bytes.utf8("a")));

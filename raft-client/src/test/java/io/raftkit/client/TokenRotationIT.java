@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(600)
+@Tag("full")
 class TokenRotationIT {
     private static final String OLD = "the old token to write";
     private static final String NEW = "the new token to write";
@@ -47,7 +48,6 @@ class TokenRotationIT {
     }
 
     @Test
-    @Tag("full")
     void aSessionSurvivesARotationAndTheOldTokenEndsWithIt() {
         AtomicReference<AcceptedTokens> accepted = new AtomicReference<>(toWrite(OLD));
         AtomicReference<String> shown = new AtomicReference<>(OLD);

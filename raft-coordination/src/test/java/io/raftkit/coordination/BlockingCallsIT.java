@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The methods that wait for the cluster. */
+@Tag("full")
 class BlockingCallsIT {
     @Test
     void timeoutOfZeroGetsAFreeLockAndDoesNotQueue() throws InterruptedException, TimeoutException {
@@ -104,7 +105,6 @@ class BlockingCallsIT {
 
     /** The holder cannot hear of a revocation or a grant, and its keep-alive requests still reach the cluster. */
     @Test
-    @Tag("full")
     void revokedLockPassesOnWhileAListenerBlocksItsHolder() throws InterruptedException, TimeoutException {
         CompletableFuture<Void> blocked = new CompletableFuture<>();
         CompletableFuture<Void> unblocked = new CompletableFuture<>();

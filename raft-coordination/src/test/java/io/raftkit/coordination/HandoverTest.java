@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks pass on from processes that cannot hear of them, that were told to stop, or that no longer wait. */
 @SuppressWarnings("NullAway.Init") // each test calls start
+@Tag("full")
 class HandoverTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration MOMENT = Duration.ofMillis(200);

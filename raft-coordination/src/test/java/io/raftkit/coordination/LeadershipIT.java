@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tasks of leaders, which run on threads of their own. */
+@Tag("full")
 class LeadershipIT {
     private static RaftNode unstartedNode() {
         return RaftNode.builder()
@@ -154,7 +155,6 @@ class LeadershipIT {
 
     /** With a timeout for each task, closing would take five minutes. */
     @Test
-    @Tag("full")
     @Timeout(120)
     void closingWaitsOnceForAllTasksThatHang() throws InterruptedException {
         int tasks = 100;

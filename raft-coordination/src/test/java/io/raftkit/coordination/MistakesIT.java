@@ -8,9 +8,11 @@ import io.raftkit.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What users are told who are new to this. */
+@Tag("full")
 class MistakesIT {
     /** They should have passed {@code node.machine("coordination")}. */
     @Test

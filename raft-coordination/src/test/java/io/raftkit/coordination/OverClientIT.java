@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Processes that host no node use the same locks, here beside another state machine of the cluster. */
+@Tag("full")
 class OverClientIT {
     @Test
     void locksPassBetweenAClientAndANode() throws Exception {
@@ -54,7 +55,6 @@ class OverClientIT {
 
     /** The servers have only the state machine, and no {@link Coordination}. */
     @Test
-    @Tag("full")
     void leaseEndsAlthoughOnlyShortProcessesUseIt() throws InterruptedException {
         try (TestCluster<?> cluster = TestCluster.start(1, Coordination::stateMachine);
                 ClientPort port = ClientPort.open(cluster.leader(), "127.0.0.1:" + LoopbackPorts.next());
@@ -93,7 +93,6 @@ class OverClientIT {
     }
 
     @Test
-    @Tag("full")
     @Timeout(60)
     void clientThatMayOnlyReadForgetsTheLeasesOfOthers() throws InterruptedException {
         String address = "127.0.0.1:" + LoopbackPorts.next();

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * How long a lock that all want stays free, while one machine after another fails. {@code -Draftkit.seeds=N} sets the
  * number of runs, and {@code -Draftkit.from=S} the first one.
  */
+@Tag("full")
 class TakeoverTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

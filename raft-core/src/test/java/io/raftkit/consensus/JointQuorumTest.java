@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ class JointQuorumTest {
 
     /** An index is committed, and an election won, only with both majorities. */
     @Test
+    @Tag("full")
     void bothMajoritiesAreNeededForEverything() {
         Random random = new Random(43);
         for (int i = 0; i < CASES; i++) {

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("full")
     void theValueReachedByAMajorityFollowsItsDefinition() {
         Random random = new Random(42);
         for (int i = 0; i < CASES; i++) {

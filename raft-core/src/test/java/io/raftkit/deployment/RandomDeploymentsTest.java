@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Properties of the planner, through all jobs in turn. Each job is interrupted once. */
+@Tag("full")
 class RandomDeploymentsTest {
     private final Random random = new Random();
     private final FakeHosts hosts = new FakeHosts(random);

@@ -16,9 +16,11 @@ import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.StateMachine;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Application code that misbehaves on the threads of a host. */
+@Tag("full")
 class BlockedGroupIT {
     private static final Bytes A = Bytes.utf8("a");
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each command or query names the milliseconds that it takes at the leader. */
+@Tag("full")
 class BusyStateMachineTest {
     private static final Bytes TIMER = taking(7);
     private static final int ROWS = 500;
@@ -303,7 +304,6 @@ class BusyStateMachineTest {
 
     @ParameterizedTest
     @ValueSource(ints = {7, 25})
-    @Tag("full")
     void anOverloadOfCommandsLeavesSessionsSure(int step) {
         var sessions = every(500, 3500, at -> Session.open(cluster.node("n2"), Duration.ofSeconds(10)));
         cluster.pass(Duration.ofSeconds(4));
@@ -319,7 +319,6 @@ class BusyStateMachineTest {
     }
 
     @Test
-    @Tag("full")
     void quickCommandsAmongSlowOnesDoNotLiftTheLimit() {
         Random random = new Random(1);
         var waits = every(3, 25_000, at -> {

@@ -32,12 +32,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ParameterizedClass(name = "state on disk: {0}")
 @ValueSource(booleans = {false, true})
+@Tag("full")
 class OutvotedReplicaTest {
 
     private static final List<String> IDS = List.of("n1", "n2", "n3");

@@ -56,12 +56,14 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What plain Jackson reads back equal, the codec does too, as a value and as a command. It also reads Jackson's bytes. */
+@Tag("full")
 class JsonDifferentialTest {
     record InEuro(@JsonIgnore long cents) {
         @JsonCreator

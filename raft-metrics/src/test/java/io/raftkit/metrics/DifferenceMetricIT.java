@@ -13,8 +13,10 @@ import io.raftkit.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class DifferenceMetricIT {
     private static final NodeId ODD = NodeId.of("n3");
 

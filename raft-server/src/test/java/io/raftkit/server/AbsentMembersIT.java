@@ -10,10 +10,12 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("full")
 class AbsentMembersIT {
     private static boolean areNotStarted(String self, String missing, Executor threads) {
         List<Endpoint> others = List.of(Endpoint.parse("other=" + missing));

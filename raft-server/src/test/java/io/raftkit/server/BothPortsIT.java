@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends every operation and its refusals through both ports, as every caller, on a node and on a host. */
+@Tag("full")
 class BothPortsIT {
     enum Port {
         HTTP,
@@ -50,7 +51,6 @@ class BothPortsIT {
         });
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({"NODE, HTTP", "NODE, CLIENT", "GROUP, HTTP", "GROUP, CLIENT", "HOST, HTTP", "HOST, CLIENT"})
     void eachRequestHasTheSameOutcomeAtBothPorts(Shape shape, Port port, @TempDir Path directory) throws IOException {

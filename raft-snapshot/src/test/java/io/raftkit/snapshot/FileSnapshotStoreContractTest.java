@@ -3,7 +3,9 @@ package io.raftkit.snapshot;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.testkit.contract.DirectorySnapshotStoreContract;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class FileSnapshotStoreContractTest extends DirectorySnapshotStoreContract {
     @Override
     protected SnapshotStore open(Path directory) {

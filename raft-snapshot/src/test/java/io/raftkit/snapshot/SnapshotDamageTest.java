@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -172,6 +173,7 @@ class SnapshotDamageTest {
 
     /** A checksum does not protect from a crafted file. */
     @Test
+    @Tag("full")
     void craftedHeaderWithRightChecksumsFailsOnlyAsAnUnreadableFile() throws IOException {
         take(FileSnapshotStore.open(directory, 2, SnapshotCompression.ZSTD), 7, state(100));
         Path file = file(directory, 7);

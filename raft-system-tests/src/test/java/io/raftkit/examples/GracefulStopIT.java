@@ -21,11 +21,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Closing the leader of three nodes with default settings: clients of the others notice only a short delay. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class GracefulStopIT {
     private final Queue<NodeStatus> roles = new ConcurrentLinkedQueue<>();
     private final List<Throwable> failures = new ArrayList<>();

@@ -21,11 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three nodes that run the application on the loop of their messages. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class NonBlockingIT {
     private static final int COMMANDS = 5_000;
 

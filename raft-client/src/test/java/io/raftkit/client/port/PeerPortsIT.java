@@ -9,8 +9,10 @@ import io.raftkit.testkit.contract.LoopbackPorts;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class PeerPortsIT {
     @Test
     void requestsAreRelayedForOnlySoManyTokensAtATime() {

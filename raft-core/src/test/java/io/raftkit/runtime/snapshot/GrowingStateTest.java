@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The default schedule of snapshots, in whole nodes in virtual time. The state grows by a byte with each command. */
+@Tag("full")
 class GrowingStateTest {
     private static final int FLOOR = 20;
     private static final List<String> IDS = List.of("n1", "n2", "n3");

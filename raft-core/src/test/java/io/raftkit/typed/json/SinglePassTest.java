@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -126,6 +127,7 @@ class SinglePassTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
+    @Tag("full")
     void damagedCommandsHaveTheSameOutcomeInOnePassAsInTwo(int jackson) {
         Mapper mapper = jackson == 2 ? Jackson2Mapper.standard(Command.class) : Jackson3Mapper.standard(Command.class);
         Format<Command> once = new Format<>(Command.class, mapper, Additions.ALL, true);

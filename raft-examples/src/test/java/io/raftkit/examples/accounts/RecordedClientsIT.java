@@ -10,8 +10,10 @@ import io.raftkit.testkit.history.HistoryRecorder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 public class RecordedClientsIT {
     @AutoClose
     private final TestCluster<AccountsTest.Accounts> cluster = TestCluster.start(3, AccountsTest.Accounts::new);

@@ -3,8 +3,10 @@ package io.raftkit.examples.filelog;
 import io.raftkit.spi.LogStore;
 import io.raftkit.testkit.contract.DurableLogStoreContract;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
 /** {@link FileLog} passes the contract of durable log stores. */
+@Tag("full")
 class FileLogTest extends DurableLogStoreContract {
     @Override
     protected LogStore open(Path directory) {

@@ -29,11 +29,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** HTTP requests over a socket, answered from a map in memory. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("full")
 class HttpApiIT {
     private static final int MAX_VALUE_BYTES = 100_000;
 

@@ -27,12 +27,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of HTTP client asks for everything, over a socket. The numbers are the status codes of the answers. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("full")
 class CallersIT {
     private static final String ADMIN = "an-administrators-token";
     private static final String CLIENT = "the-token-of-a-client";

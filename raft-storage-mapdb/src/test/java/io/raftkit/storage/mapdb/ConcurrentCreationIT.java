@@ -15,8 +15,10 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class ConcurrentCreationIT {
     private final CrashFileSystem files = CrashFileSystem.create();
     private final HostsOnFiles hosts = new HostsOnFiles(files);

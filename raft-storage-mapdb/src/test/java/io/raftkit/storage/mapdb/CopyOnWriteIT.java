@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * this process may not mount a file system, or there is no btrfs.
  */
 @Timeout(600)
+@Tag("full")
 class CopyOnWriteIT {
     private static final int LIMIT_SECONDS = 120;
     private static final long DISK_BYTES = 128 << 20;

@@ -9,10 +9,12 @@ import io.raftkit.testkit.cluster.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Entries are damaged that the state on disk contains: the node starts, finds the damage, and compacts its log. */
+@Tag("full")
 class DamageBehindStateIT {
     private static final int LIMIT_SECONDS = 120;
     private static final int SEGMENT_BYTES = 1 << 14;

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ class DamageTest {
     }
 
     @Test
+    @Tag("full")
     void aFlippedByteAnywhereInASealedSegmentIsRefused() {
         Harness log = new Harness(directory, 1024);
         log.appendDurably(1, 1, 20);

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The log of a stopped node gets damaged. The node does not start; with {@code SET_ASIDE} it starts with an empty log,
  * is re-added as a learner, and gets the log from its peers.
  */
+@Tag("full")
 class DamagedNodeIT {
     private static final int LIMIT_SECONDS = 120;
     private static final NodeId N1 = NodeId.of("n1");

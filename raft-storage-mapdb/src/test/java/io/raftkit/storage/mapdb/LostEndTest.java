@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Damage to the last two batches at once. The first of them was durable before the second was written. So this is no
  * torn write, as long as any part of the second batch can be recognised.
  */
+@Tag("full")
 class LostEndTest {
     private static final int SECTOR = 512;
 
@@ -102,7 +103,6 @@ class LostEndTest {
     }
 
     @Test
-    @Tag("full")
     void zerosInBothBatchesAreDamageIfOneEndOfTheSecondIsIntact() {
         for (int from = start; from < middle; from += 7) {
             for (int to = middle + 1; to <= end - Stamp.BYTES; to += 61) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A process loses the lock of its log when anything in it closes another channel of {@code raft.lock}. */
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX locks, which a copy of the file releases")
+@Tag("full")
 class LostLockIT {
     @TempDir
     Path parent;

@@ -70,6 +70,7 @@ class MapComparisonTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void everyMethodWorksWithValuesThatLackEquals(Kind kind) throws IOException {
         assertThat(compare(kind, Sample.TEXT, Sample.WITHOUT_EQUALS, 3).neverCompared())
                 .isSubsetOf(

@@ -3,8 +3,10 @@ package io.raftkit.storage.mapdb;
 import io.raftkit.spi.LogStore;
 import io.raftkit.testkit.contract.DurableLogStoreContract;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 
 /** The contract of log stores, with small segments. */
+@Tag("full")
 class MapDbLogStoreContractTest extends DurableLogStoreContract {
     @Override
     protected LogStore open(Path directory) {

@@ -20,11 +20,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.Serializer;
 
+@Tag("full")
 class MapDbStateTest {
     private static final int CACHE_BYTES = 1 << 18;
     private static final int FLIPS = 1_500;

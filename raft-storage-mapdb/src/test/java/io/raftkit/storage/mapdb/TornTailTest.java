@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class TornTailTest {
     }
 
     @Test
+    @Tag("full")
     void aBatchTornAtAnyByteIsRemovedAndTheLogContinues() {
         for (int length = start; length < end; length++) {
             tear(length, start);

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 @Tag("full")
+@Tag("serial") // fills both cores
 class ClientsIT {
     private static final int CLIENTS = 16;
     private static final int KEYS = 8;

@@ -15,11 +15,13 @@ import io.raftkit.memory.MemoryTransportModule;
 import io.raftkit.model.NodeId;
 import jakarta.inject.Singleton;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@link KeyValueApp} with the other modules that its comments name, and with settings of the builder. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Tag("full")
 class SwappedModulesIT {
     @Singleton
     @Component(

@@ -17,12 +17,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes with {@link FileLog}: one line differs from nodes with another log store. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class FileLogClusterIT {
     @TempDir
     Path parent;

@@ -12,9 +12,11 @@ import io.raftkit.model.NodeId;
 import io.raftkit.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store at one node in memory. */
+@Tag("full")
 class ReplicatedKeyValuesIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Bytes ONE = Bytes.utf8("1");

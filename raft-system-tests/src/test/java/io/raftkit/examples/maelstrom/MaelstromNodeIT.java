@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The answers of one node in this process to the requests of Maelstrom. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class MaelstromNodeIT {
     private static final Duration REQUEST_LIMIT = Duration.ofMinutes(2);
 

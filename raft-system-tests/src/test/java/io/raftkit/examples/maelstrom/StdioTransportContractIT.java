@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
 /** Several transports in this process, each connected to a router by two pipes. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class StdioTransportContractIT extends TransportContract {
     private final LineRouter router = new LineRouter();
     private final Map<NodeId, JsonLines> lines = new ConcurrentHashMap<>();

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("full")
+@Tag("serial") // fills both cores
 class NetworkFaultsIT {
     private static final long SEED = 20261128;
     private static final List<String> KEYS = List.of("a", "b", "c");

@@ -56,12 +56,14 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of server asks node 1 for everything, over TLS. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class NodeCallersIT {
     private static final NodeId ONE = NodeId.of("1");
     private static final NodeId REMOVED = NodeId.of("3");

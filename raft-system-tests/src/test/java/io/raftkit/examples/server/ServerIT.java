@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three server processes that are killed, stopped, restarted and lose their data while clients write. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class ServerIT {
     private static final int CLIENTS = 300;
 
@@ -62,7 +63,6 @@ class ServerIT {
     }
 
     @Test
-    @Tag("full")
     void manyClientsNeedNoThreadsOfTheirOwn() {
         List<HttpResponse<String>> answers = Repeated.afterChangeOf(() -> cluster.awaitLeadership(1), leadership -> {
             List<CompletableFuture<HttpResponse<String>>> writes = IntStream.range(0, CLIENTS)
@@ -108,7 +108,6 @@ class ServerIT {
 
     /** No follower's election timeout ends before the test would have failed. */
     @Test
-    @Tag("full")
     void killedLeaderIsReplacedEachTimeWithoutAnElectionTimeout(@TempDir Path other) throws Exception {
         try (ServerCluster patient = new ServerCluster(other)) {
             // Server 1 begins the first election. It must not step down in a pause: the others would still trust it.
@@ -144,7 +143,6 @@ class ServerIT {
     }
 
     @Test
-    @Tag("full")
     void noAcknowledgedWriteIsLostWhenAllNodesAreKilledAtOnce() throws Exception {
         List<String> acknowledged;
         try (WriteStream writes = new WriteStream(cluster, cluster.running())) {
@@ -159,7 +157,6 @@ class ServerIT {
     }
 
     @Test
-    @Tag("full")
     void stoppedNodeHasItsDataAfterARestart() throws Exception {
         assertThat(cluster.post(1, "/greeting=hello").statusCode()).isEqualTo(200);
         int follower = cluster.anyFollower();
@@ -173,7 +170,6 @@ class ServerIT {
     }
 
     @Test
-    @Tag("full")
     void nodeWithoutAQuorumAnswers503() throws Exception {
         assertThat(cluster.post(1, "/greeting=hello").statusCode()).isEqualTo(200);
         cluster.kill(2, 3);
@@ -198,7 +194,6 @@ class ServerIT {
     }
 
     @Test
-    @Tag("full")
     void nodeThatLostItsDataVotesOnlyAfterItsReadmissionAndNoAcknowledgedWriteIsLost() throws Exception {
         int emptied = cluster.anyFollower();
         List<Integer> others =

@@ -32,12 +32,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new cluster that starts with a snapshot of another cluster. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Tag("full")
 class SnapshotImportIT {
     @TempDir
     Path directory;

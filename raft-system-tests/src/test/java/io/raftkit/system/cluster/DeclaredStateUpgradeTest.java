@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -129,6 +130,7 @@ class DeclaredStateUpgradeTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Levels.REVISED_RULES, Levels.SHAPES})
+    @Tag("full")
     void declaredStateReplacesHandWrittenSnapshotsInARollingUpgrade(int level) {
         features = level;
         startAll(() -> PROTOCOL.stateMachine(new HandWritten()));

@@ -15,10 +15,12 @@ import io.raftkit.model.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** The log names a cause once. In virtual time; an integration test only because it changes a shared logger. */
+@Tag("full")
 class HealthLogIT {
     private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -24,10 +24,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two clusters with the same names, on files. A node is started with directories of both. */
+@Tag("full")
 class MixedUpDirectoriesIT {
     private static final NodeId N1 = NodeId.of("n1");
     private static final int LIMIT_SECONDS = 60;

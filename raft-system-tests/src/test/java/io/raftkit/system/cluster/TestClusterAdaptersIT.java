@@ -25,11 +25,13 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.mapdb.Atomic;
 
 /** {@link TestCluster} with files and sockets, and with each kind of state machine. */
+@Tag("full")
 class TestClusterAdaptersIT {
     /** Counts commands, on disk. */
     private static final class DurableCounter extends MapDbStateMachine {

@@ -10,10 +10,12 @@ import io.raftkit.fixtures.Echo;
 import io.raftkit.model.RaftKitVersion;
 import io.raftkit.server.RaftServer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** An integration test because it changes a shared logger. */
+@Tag("full")
 class VersionLogIT {
     private static void assertOnlyFirstLineNamesTheVersion(Runnable program) {
         Logger log = (Logger) LoggerFactory.getLogger("io.raftkit");

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
+@Tag("serial") // shares target/consumers
 class ConsumersIT {
     private static final String[] NODE = {"raft-storage-mapdb", "raft-snapshot", "raft-transport-netty"};
     private static final String LOGGER = "org.slf4j:slf4j-simple:2.0.20";

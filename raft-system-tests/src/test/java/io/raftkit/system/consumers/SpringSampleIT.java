@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs kill -STOP")
+@Tag("serial") // shares target/consumers
 class SpringSampleIT {
     private static final Path SAMPLE = SeparateMaven.ROOT.resolve("samples/spring-boot");
     private static final Path DIRECTORY = Path.of("target/spring-sample").toAbsolutePath();

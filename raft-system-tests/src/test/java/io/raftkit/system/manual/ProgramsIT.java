@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the programs of the manual as processes, with other ports. {@link TutorialIT} runs those of the tutorial. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
+@Tag("serial") // fills both cores
 class ProgramsIT {
     private static final String CLASS_PATH = "." + File.pathSeparator + System.getProperty("java.class.path");
     private static final String EXAMPLES = "raft-examples/src/main/java/io/raftkit/examples/quickstart/";

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * <p>{@code -Draftkit.cells=TYPED,IN_ROCKSDB} runs all cells that have these constants instead, with the log of the
  * nodes. A failure begins with the constants of its cell.
  */
+@Tag("full")
+@Tag("serial") // fills both cores
 class MatrixIT {
     private static final int AT_A_TIME = 12;
     private static final String WANTED = System.getProperty("raftkit.cells", "");

@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The choice of cells, and the table in the manual. */
+@Tag("full")
 class MatrixTest {
     private static final Path PAGE = Path.of("../docs/USING.md");
     private static final String HEADER = "| state | log | snapshots | result |";

@@ -23,6 +23,8 @@ import org.slf4j.LoggerFactory;
  * Five hosts live through each job under writes, and each job is interrupted once. {@code -Draftkit.groups=N} sets the
  * number of groups, at least 15. The commands and their times are left in {@code target/five-hosts-N.txt}.
  */
+@Tag("full")
+@Tag("serial") // fills both cores
 class FiveHostsIT {
     private static final int FIRST_GROUPS = 3;
 
@@ -43,7 +45,6 @@ class FiveHostsIT {
     }
 
     @Test
-    @Tag("full")
     void fewGroupsLiveThroughEachInterruptedJob() throws IOException {
         liveThroughEachJob(Integer.getInteger("raftkit.groups", 15));
     }

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("full")
 class StoredSamplesIT {
     @TestFactory
-    @Tag("full")
     Stream<DynamicTest> dataOfEveryReleaseOpensWhole(@TempDir Path directory) throws IOException {
         return Release.all().stream()
                 .flatMap(release -> checks(release.version(), Path.of("released", release + ".zip"), directory));

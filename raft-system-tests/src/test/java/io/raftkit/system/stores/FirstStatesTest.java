@@ -25,6 +25,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,7 @@ class FirstStatesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void memberWithoutTheRowsIsNamedButNotOneWithAnotherOrder(Kind kind) {
         RaftNode first = start("n1", kind, ROWS);
         List<String> shuffled = new ArrayList<>(ROWS);

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Applies {@link Tidiness} to every file of the repository, and tests its checks. */
+@Tag("full")
 class TidyTest {
     private static final Set<String> SKIPPED = Set.of("target", ".git", ".idea", ".vscode", ".settings");
 

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stores that break one promise each about snapshots on their way: the contract notices, and says which. */
+@Tag("full")
 class BrokenReceiversTest {
     /** Receives into memory of its own, and commits whatever that is. */
     static final class Careless implements SnapshotStore.Partial {

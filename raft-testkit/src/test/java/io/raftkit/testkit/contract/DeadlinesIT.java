@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract finds state machines that are wrong about time. */
+@Tag("full")
 class DeadlinesIT {
     private static final String TIMERS = "theSameCommandsGiveTheSameResultsAndStateOnEveryServer";
 

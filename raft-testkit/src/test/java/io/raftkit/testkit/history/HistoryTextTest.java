@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ class HistoryTextTest {
     }
 
     @Test
+    @Tag("full")
     void aWrittenHistoryCanBeRead(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("history.edn");
         for (int seed = 0; seed < 200; seed++) {

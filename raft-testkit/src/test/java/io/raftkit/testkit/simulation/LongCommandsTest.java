@@ -9,6 +9,7 @@ import io.raftkit.model.Bytes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulated nodes apply commands as long as the user allows. */
@@ -41,6 +42,7 @@ class LongCommandsTest {
     }
 
     @Test
+    @Tag("full")
     void commandsOfGroupsAreApplied() {
         HostSimulation.of(1)
                 .groups(2)

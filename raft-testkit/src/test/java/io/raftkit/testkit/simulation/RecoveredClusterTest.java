@@ -8,9 +8,11 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two of three disks are lost, and the third begins a new cluster. */
+@Tag("full")
 class RecoveredClusterTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(200);
     private static final int COMMANDS = 40;

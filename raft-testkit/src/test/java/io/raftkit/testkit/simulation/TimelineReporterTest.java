@@ -7,9 +7,11 @@ import io.raftkit.testkit.simulation.run.SimulationRun;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The events that a running simulation reports, and the options of {@link Simulation}. */
+@Tag("full")
 class TimelineReporterTest {
     @Test
     void aRunWithoutFaultsReportsOnlyLeaders() {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("full")
 class UpgradeTest {
     private static final Application<Bytes, Bytes> FIRST = version(1, Counter::new);
 
@@ -166,7 +167,6 @@ class UpgradeTest {
     }
 
     @Test
-    @Tag("full")
     void timersMayBeKeptAndAdded() throws IOException {
         var second = version(2, () -> new Expiring(2, "expire"));
         Upgrade.of(FIRST, second).run();
@@ -214,7 +214,6 @@ class UpgradeTest {
     }
 
     @Test
-    @Tag("full")
     void anOldSnapshotThatIsMisreadIsFound() throws IOException {
         class Forgetful extends Counter {
             @Override
@@ -226,7 +225,6 @@ class UpgradeTest {
     }
 
     @Test
-    @Tag("full")
     void aSnapshotMustBeReadableByTheVersionInForce() {
         assertThatThrownBy(Upgrade.of(FIRST, version(2, () -> new Reformatted(0)))::run)
                 .hasMessageContainingAll("(old version 1) has stopped", "cannot be restored", "take snapshots");
@@ -257,7 +255,6 @@ class UpgradeTest {
     }
 
     @Test
-    @Tag("full")
     void uncheckedNewCommandsMustWaitForTheUpgrade() {
         class Strict extends Counter {
             @Override
@@ -273,7 +270,6 @@ class UpgradeTest {
     }
 
     @Test
-    @Tag("full")
     void aStateOnDiskIsUpgraded() throws IOException {
         Path parent = CrashFileSystem.create().directory("states");
         var first = withRequests(Application.onDisk(1, parent, files -> new StateInFile(new Counter(), files)));
@@ -284,7 +280,6 @@ class UpgradeTest {
     }
 
     @Test
-    @Tag("full")
     void aSecondStateMachineIsAdded() {
         Upgrade.of(FIRST, version(2, () -> StateMachines.of("a", new Counter()).and("b", new Counter(), 2)))
                 .run();

@@ -13,11 +13,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Connections that come and go leak neither file descriptors nor buffers. */
 @Timeout(1800)
+@Tag("full")
 class ChurnIT extends TwoServers {
     private static final int CYCLES = 1_000;
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");

@@ -27,11 +27,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three nodes commit commands while clients attack all of them. Prints how that changes the commit latency. */
 @Timeout(1800)
+@Tag("full")
 class ConsensusUnderAttackIT {
     private static final int COMMANDS = 400;
     private static final int WARM_UP = 200;

@@ -11,6 +11,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.uring.IoUring;
 import io.raftkit.error.TransportException;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Messages arrive with each of Netty's socket implementations that this machine supports. */
 @Timeout(1800)
+@Tag("full")
 class NettyIoIT {
     @AfterAll
     static void everyBufferWasReleased() {

@@ -15,10 +15,12 @@ import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
 /** The transport contract without TLS. */
 @Timeout(1800)
+@Tag("full")
 class NettyTransportContractIT extends TransportContract {
     private static final int MIB = 1 << 20;
 

@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Netty runs only on the transport's threads, and their failures reach the node. */
+@Tag("full")
 class NetworkThreadIT {
     @Test
     void callersThreadKeepsNoThreadLocalOfNetty(@TempDir Path directory) {

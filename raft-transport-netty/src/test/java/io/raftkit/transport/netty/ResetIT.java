@@ -19,11 +19,13 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Connections are reset after each byte of a conversation, by either side. */
 @Timeout(1800)
+@Tag("full")
 class ResetIT extends TwoServers {
     private static byte[] frames(Bytes... contents) {
         ByteArrayOutputStream frames = new ByteArrayOutputStream();

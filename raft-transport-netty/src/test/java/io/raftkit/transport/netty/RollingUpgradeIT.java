@@ -20,11 +20,13 @@ import java.io.ByteArrayOutputStream;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Servers with different protocol versions understand each other. */
 @Timeout(1800)
+@Tag("full")
 class RollingUpgradeIT {
     private static final NettyOptions OLD = TestServer.steady().newestVersion(1).build();
     private static final NettyOptions NEW = TestServer.steady().build();

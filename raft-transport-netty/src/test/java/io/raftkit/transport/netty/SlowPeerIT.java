@@ -20,11 +20,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A slow peer loses its own connection, uses a bounded amount of memory, and delays no other peer. */
 @Timeout(1800)
+@Tag("full")
 class SlowPeerIT extends TwoServers {
     private static final int MIB = 1 << 20;
 

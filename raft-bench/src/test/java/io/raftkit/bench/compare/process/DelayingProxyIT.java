@@ -12,10 +12,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Tag("full")
 class DelayingProxyIT {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
     private static final Duration DELAY = Duration.ofMillis(10);

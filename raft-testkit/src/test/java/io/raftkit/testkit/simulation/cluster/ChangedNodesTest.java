@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that restart with another version or at another address, in cases that few seeds reach. */
@@ -54,6 +55,7 @@ class ChangedNodesTest {
 
     /** The node has lost its disk, and still asks to return when the cluster begins to use sessions. */
     @Test
+    @Tag("full")
     void refusingARemovedNodeOfAnOldVersionIsNoViolation() {
         SimulatedNode old = restartAFollowerEmptyAndOld();
         pass(SECOND);

@@ -14,6 +14,7 @@ import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import io.raftkit.testkit.simulation.environment.VirtualTime;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,7 @@ class LivenessPhaseTest {
         "VOTER_GONE, outlasts all faults",
         "SNAPSHOTS_FAIL, outlasts all faults"
     })
+    @Tag("full")
     void aFalseRiskIsReported(Risk.Kind kind, String finding) {
         cluster.start();
         cluster.run(5 * SECOND, () -> false);
