@@ -28,7 +28,7 @@ final class ApplicationUpgrades extends Feature {
                     random, Release.FIRST, Release.ADDS_FIELDS, Release.REMOVES_COMMAND, Release.REMOVES_FEATURE);
             during(30, () -> anyOf(swarm.world().groups()).ifPresent(this::sendChangedCommand));
         }
-        int inHealthyCluster = Draw.one(random, 0, 0, 1, Integer.MAX_VALUE);
+        int inHealthyCluster = Draw.one(random, 0, 0, 1, Integer.MAX_VALUE, Integer.MAX_VALUE);
         swarm.world().machines().all().stream()
                 .skip(inHealthyCluster)
                 .forEach(machine -> during(2, () -> {
@@ -73,6 +73,11 @@ final class ApplicationUpgrades extends Feature {
 
     @Override
     void check() {
+        if (swarm.has(FeatureKind.SCHEMAS)) {
+            swarm.world().groups().forEach(this::sendChangedCommand);
+            swarm.pass(1);
+            swarm.operator.makeHealthy();
+        }
         for (Machine machine : swarm.world().machines().all()) {
             if (application.versionOn(machine.id()) == 1) {
                 swarm.world().groups().forEach(this::snapshotIfAlone);
