@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Tags;
 
 /**
  * Finds the tests of a release's API. These are the tests that a user could have written, and the other unit tests in the
@@ -42,6 +44,14 @@ final class ApiTests {
     /** The tests that {@link #of} has left out so far, because they use internal parts that have changed. */
     Set<String> leftOut() {
         return leftOut;
+    }
+
+    /** Whether the class has one of these tags, which are separated by {@code |}. */
+    boolean isTagged(String test, String tags) {
+        JavaClass type = released.get(test);
+        Stream<Tag> repeated = type.tryGetAnnotationOfType(Tags.class).stream().flatMap(all -> Stream.of(all.value()));
+        return Stream.concat(type.tryGetAnnotationOfType(Tag.class).stream(), repeated)
+                .anyMatch(tag -> tag.value().matches(tags));
     }
 
     private boolean testsApi(JavaClass test) {

@@ -44,6 +44,7 @@ class ReleasedTestsIT {
         for (String module : release.build().modules()) {
             List<String> classes = tests.of(module).stream()
                     .filter(OF_THE_CHECKOUT.asPredicate().negate())
+                    .filter(test -> !tests.isTagged(test, excludedTags(test))) // a run without tests fails
                     .filter(Pattern.compile(System.getProperty("raftkit.tests", ""))
                             .asPredicate())
                     .toList();
