@@ -131,7 +131,8 @@ public final class RaftNodeBuilder {
 
     /**
      * With {@link #keepVoters}, how long a voter must be silent until it changes places with a spare; default 5
-     * minutes. Choose more than a restart takes. The leader waits for two election timeouts at least.
+     * minutes. Choose more than a restart takes. The leader waits for two election timeouts at least. A voter whose
+     * disk hangs counts as silent.
      */
     public RaftNodeBuilder replaceAfter(Duration value) {
         memberPolicy = memberPolicy.withReplaceAfter(value);
