@@ -2,7 +2,7 @@ package io.raftkit.system.swarm;
 
 import io.raftkit.RaftNode;
 import io.raftkit.model.Risk;
-import java.util.Optional;
+import java.util.List;
 
 /** What the {@link Operator} does when replicas are reported to differ: "Replicas differ" in OPERATIONS.md. */
 final class DivergenceRepair {
@@ -34,7 +34,7 @@ final class DivergenceRepair {
             return;
         }
         boolean isOutvoted = node.health().reason().contains("raftkit member rebuild");
-        if (!swarm.historyOf(replica.group).hasDiverged()) {
+        if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
             boolean isTolerable =
                     swarm.hasFaults() || age < ROUNDS_UNTIL_COMPARED || (!isOutvoted && cannotBeDecided(replica.group));
             replica.group.expect(
@@ -53,7 +53,9 @@ final class DivergenceRepair {
         boolean wasCorrect = replica.isCorrect();
         swarm.world().note("the operator rebuilds " + replica + ", as its health advises");
         var unused = node.rebuildState().thenRun(() -> {
-            swarm.coverage.add(FeatureKind.DIVERGENCE);
+            if (!wasCorrect) {
+                swarm.coverage.add(FeatureKind.DIVERGENCE);
+            }
             replica.group.expect(
                     !wasCorrect
                             || replica.isCorrect()
@@ -64,19 +66,24 @@ final class DivergenceRepair {
         });
     }
 
-    /** Accepts a correct state, and rebuilds a wrong one from it. If no correct state is up to date, accepts any. */
+    /** Accepts a correct state, and rebuilds all wrong ones from it. If no correct state is up to date, accepts any. */
     private void decideByData(Replica replica, RaftNode node) {
-        Optional<Replica> source = swarm.members(replica.group).stream()
-                .filter(member -> member.isCorrect()
-                        && member.node()
-                                .filter(other -> other.status().lastApplied()
-                                        >= node.status().snapshotIndex())
-                                .isPresent())
-                .findFirst();
-        boolean accepts = replica.isCorrect() || source.isEmpty();
-        swarm.world().note("the operator compares the data, and " + (accepts ? "accepts " : "rebuilds ") + replica);
-        var unused = accepts
-                ? node.acceptState()
-                : node.rebuildState(source.orElseThrow().id());
+        List<Replica> members = swarm.members(replica.group);
+        long needed = node.status().snapshotIndex();
+        Replica source = members.stream()
+                .filter(Replica::isCorrect)
+                .filter(member -> member.node()
+                        .filter(other -> other.status().lastApplied() >= needed)
+                        .isPresent())
+                .findFirst()
+                .orElse(replica);
+        swarm.world().note("the operator compares the data, and chooses that of " + source);
+        for (Replica member : members) {
+            member.node().ifPresent(other -> {
+                var unused = member.isCorrect() || !source.isCorrect()
+                        ? other.acceptState()
+                        : other.rebuildState(source.id());
+            });
+        }
     }
 }

@@ -13,16 +13,17 @@ import java.util.stream.Stream;
 public enum ExpectedFailure {
     /** Different results count as proof of different states, so a correct replica is reported, or outvoted. */
     VARYING_RESULTS_RAISE_AN_ALARM(
-            0, FeatureKind.VARYING_RESULTS, "No False Alarm: all states are equal.* in the results or events"),
+            532, FeatureKind.VARYING_RESULTS, "No False Alarm: all states are equal.* in the results or events"),
 
     /** The time in a capture counts as different data when the members compare their first states. */
-    TIMESTAMP_RAISES_AN_ALARM(0, FeatureKind.TIMESTAMPED_CAPTURES, "No False Alarm: all states are equal.* began with"),
+    TIMESTAMP_RAISES_AN_ALARM(
+            474, FeatureKind.TIMESTAMPED_CAPTURES, "No False Alarm: all states are equal.* began with"),
 
     /** A member that got its state from a wrong replica helps to outvote the correct one. */
-    COPY_OUTVOTES_THE_CORRECT_REPLICA(0, FeatureKind.DIVERGENCE, "No Harmful Advice: .* had the last correct state"),
+    COPY_OUTVOTES_THE_CORRECT_REPLICA(711, FeatureKind.DIVERGENCE, "No Harmful Advice: .* had the last correct state"),
 
     /** Upgraded members take no snapshot without the removed field, so the last one has no source, and stops. */
-    REMOVED_FEATURE_STOPS_A_NODE(0, FeatureKind.UPGRADES, "Rollout Stops No Node: .* has StateWithoutWaiting");
+    REMOVED_FEATURE_STOPS_A_NODE(697, FeatureKind.UPGRADES, "Rollout Stops No Node: .* has StateWithoutWaiting");
 
     /** A seed of standalone nodes that has found it. It only shortens the search. */
     final long knownSeed;

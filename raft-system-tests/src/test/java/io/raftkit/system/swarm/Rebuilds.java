@@ -1,6 +1,7 @@
 package io.raftkit.system.swarm;
 
 import io.raftkit.RaftNode;
+import io.raftkit.model.Risk;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,26 @@ final class Rebuilds extends Feature {
         });
         haveEnded.add(
                 () -> outcome.isDone() || replica.node().filter(node::equals).isEmpty());
+    }
+
+    /** Whether a node reports a member that has started from a snapshot of the state that a rebuild had discarded. */
+    static boolean hasFallenBack(RaftNode node) {
+        return node.risks().toString().contains("had this state before it was replaced");
+    }
+
+    /** That is right if the member's later snapshot was corrupt: the product cannot know that the old state was correct. */
+    @Override
+    boolean explains(Replica replica, Risk.Kind risk) {
+        boolean isRight = risk == Risk.Kind.REPLICAS_DIFFER
+                && replica.node().filter(Rebuilds::hasFallenBack).isPresent()
+                && swarm.replicas(replica.group).stream()
+                        .anyMatch(any -> any.ofSnapshot.wasPresent()
+                                || any.ofState.wasPresent()
+                                || any.machine.faults().wasCorrupted());
+        if (isRight) {
+            swarm.operator.call();
+        }
+        return isRight;
     }
 
     @Override
