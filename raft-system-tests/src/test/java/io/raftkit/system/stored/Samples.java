@@ -46,6 +46,9 @@ final class Samples {
             samples.put("mapdb-garbage", new MapDbGarbageSample());
             samples.put("state-notes", new StateNotesSample());
         }
+        if (isAtLeast(version, "0.5.0")) {
+            samples.put("converted", new ConvertedSample());
+        }
         return samples;
     }
 
