@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public enum ExpectedFailure {
     /** Different results count as proof of different states, so a correct replica is reported, or outvoted. */
     VARYING_RESULTS_RAISE_AN_ALARM(
-            532, FeatureKind.VARYING_RESULTS, "No False Alarm: all states are equal.* in the results or events"),
+            593, FeatureKind.VARYING_RESULTS, "No False Alarm: all states are equal.* in the results or events"),
 
     /** The time in a capture counts as different data when the members compare their first states. */
     TIMESTAMP_RAISES_AN_ALARM(
@@ -23,7 +23,7 @@ public enum ExpectedFailure {
     COPY_OUTVOTES_THE_CORRECT_REPLICA(711, FeatureKind.DIVERGENCE, "No Harmful Advice: .* had the last correct state"),
 
     /** Upgraded members take no snapshot without the removed field, so the last one has no source, and stops. */
-    REMOVED_FEATURE_STOPS_A_NODE(697, FeatureKind.UPGRADES, "Rollout Stops No Node: .* has StateWithoutWaiting");
+    REMOVED_FEATURE_STOPS_A_NODE(12, FeatureKind.UPGRADES, "Rollout Stops No Node: .* has StateWithoutWaiting");
 
     /** A seed of standalone nodes that has found it. It only shortens the search. */
     final long knownSeed;

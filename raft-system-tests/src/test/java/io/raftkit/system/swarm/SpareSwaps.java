@@ -47,7 +47,9 @@ final class SpareSwaps extends Feature implements Observer {
     void begin() {
         voters = cluster().settings().members();
         cluster().observers().add(this);
-        during(2, () -> swarm.inject(FaultKind.POWER, "a spare starts", () -> join(Suffrage.LEARNER)));
+        for (Suffrage suffrage : List.of(Suffrage.OBSERVER, Suffrage.LEARNER)) {
+            during(1, () -> swarm.inject(FaultKind.POWER, "a new " + suffrage + " starts", () -> join(suffrage)));
+        }
     }
 
     private void join(Suffrage suffrage) {
@@ -69,7 +71,9 @@ final class SpareSwaps extends Feature implements Observer {
             return;
         }
         for (Suffrage suffrage : List.of(Suffrage.OBSERVER, Suffrage.LEARNER)) {
-            join(suffrage);
+            if (members(suffrage).isEmpty()) {
+                join(suffrage);
+            }
             swarm.pass(6);
             swarm.operator.makeHealthy();
         }
