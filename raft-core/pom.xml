@@ -80,6 +80,14 @@
     </resources>
     <plugins>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Only Lincheck's integration tests need it. Users of this module alone do not have it. -->
+          <classpathDependencyExcludes>org.jetbrains.kotlin:kotlin-stdlib</classpathDependencyExcludes>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +86,7 @@ class ReorderingNetworkTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 10, 50})
+    @Tag("full")
     void entriesThatOvertakeOthersAreNotSentAgain(int jitterMillis) {
         fallBehind(smallBatches(), 3000);
         catchUp(jitterMillis);

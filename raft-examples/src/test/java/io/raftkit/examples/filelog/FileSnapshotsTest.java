@@ -3,10 +3,8 @@ package io.raftkit.examples.filelog;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.testkit.contract.DirectorySnapshotStoreContract;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 
 /** {@link FileSnapshots} passes the contract of snapshot stores that keep files. */
-@Tag("full")
 class FileSnapshotsTest extends DirectorySnapshotStoreContract {
     @Override
     protected SnapshotStore open(Path directory) {
