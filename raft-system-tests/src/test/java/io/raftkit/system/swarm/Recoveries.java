@@ -22,8 +22,7 @@ final class Recoveries extends Feature {
 
     @Override
     void begin() {
-        atMembers(
-                2, FaultKind.WIPE, "may become the only survivor", (replica, node) -> recoverIfUpToDate(replica, node));
+        atMembers(2, FaultKind.WIPE, "may become the only survivor", this::recoverIfUpToDate);
     }
 
     private void recoverIfUpToDate(Replica survivor, RaftNode node) {

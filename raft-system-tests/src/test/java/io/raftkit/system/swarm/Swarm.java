@@ -335,26 +335,44 @@ public final class Swarm implements Extension {
 
     /** Writes until so many commands have been acknowledged. */
     void commit(Group group, int commands) {
-        int[] left = {commands};
-        int[] open = {0};
-        await(group, Operator.NO_DEAD_END, "the group acknowledges no writes", () -> {
-            for (int i = open[0]; i < Math.min(left[0], 32); i++) {
-                writeInTurn(group, left, open);
-            }
-            return left[0] <= 0;
-        });
+        Writer writer = new Writer(group, commands);
+        await(group, Operator.NO_DEAD_END, "the group acknowledges no writes", writer::refill);
     }
 
-    private void writeInTurn(Group group, int[] left, int[] open) {
-        group.leader().filter(any -> open[0] < left[0]).ifPresent(leader -> {
-            open[0]++;
-            group.propose(leader.id(), application.first.anyPost(random), done -> {
-                open[0]--;
-                if (done.outcome() == ClientRequest.Outcome.OK) {
-                    left[0]--;
-                    later(0, () -> writeInTurn(group, left, open));
-                }
+    /** Sends the next command after each acknowledgement. Refused commands wait for the next {@link #refill}. */
+    private final class Writer {
+        private static final int MAX_OPEN = 32;
+
+        private final Group group;
+        private int left;
+        private int open;
+
+        Writer(Group group, int commands) {
+            this.group = group;
+            this.left = commands;
+        }
+
+        /** Returns whether all commands are acknowledged. */
+        boolean refill() {
+            for (int i = open; i < Math.min(left, MAX_OPEN); i++) {
+                send();
+            }
+            return left <= 0;
+        }
+
+        private void send() {
+            group.leader().filter(any -> open < left).ifPresent(leader -> {
+                open++;
+                group.propose(leader.id(), application.first.anyPost(random), this::answered);
             });
-        });
+        }
+
+        private void answered(ClientRequest request) {
+            open--;
+            if (request.outcome() == ClientRequest.Outcome.OK) {
+                left--;
+                later(0, this::send);
+            }
+        }
     }
 }

@@ -4,14 +4,12 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 import io.raftkit.testkit.simulation.observation.ObservedStateMachine;
-import java.util.HashSet;
-import java.util.Set;
 
 /** A wrapper lets an unreadable command into the log. All members must skip it, and the advice must end their risk. */
 final class UncheckedCommands extends Feature {
     private static final Bytes UNREADABLE = Bytes.utf8("no JSON");
 
-    private final Set<Group> affected = new HashSet<>();
+    private boolean hasSent;
 
     UncheckedCommands(Swarm swarm) {
         super(swarm);
@@ -26,7 +24,7 @@ final class UncheckedCommands extends Feature {
     @Override
     void begin() {
         atMembers(3, FaultKind.REQUEST, "gets an unreadable command", (replica, node) -> {
-            affected.add(replica.group);
+            hasSent = true;
             replica.group.propose(replica.id(), UNREADABLE, done -> {});
         });
     }
@@ -36,6 +34,6 @@ final class UncheckedCommands extends Feature {
         if (risk == Risk.Kind.STATE_IN_DOUBT) {
             swarm.coverage.add(FeatureKind.UNCHECKED_COMMANDS);
         }
-        return risk == Risk.Kind.STATE_IN_DOUBT && !affected.isEmpty();
+        return risk == Risk.Kind.STATE_IN_DOUBT && hasSent;
     }
 }

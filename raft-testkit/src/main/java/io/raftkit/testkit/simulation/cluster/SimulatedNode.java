@@ -207,7 +207,10 @@ public final class SimulatedNode implements Machine {
                 disk, cluster.settings().disk().snapshotsKept(), faults, () -> cluster.counters().snapshotsResumed++);
     }
 
-    /** Makes the node the only member of a new cluster. It must be down, and must have all committed entries. */
+    /**
+     * Makes the node the only member of a new cluster. It must be down, and the oracles require that it has all
+     * committed entries.
+     */
     public Evidence recover() {
         LogStore log = cluster.extension().log(id, new OfflineLogStore(disk, cluster.hashes()));
         SnapshotStore snapshots = cluster.extension().snapshots(GroupId.DEFAULT, id, snapshotStore());
