@@ -8,8 +8,8 @@ import io.raftkit.testkit.simulation.observation.FaultKind;
 
 /**
  * Version 2 changes the logic behind a guard, and with schemas also the types. Its rollout begins under faults or in a
- * healthy cluster. Under faults, a node may stop with advice. In a healthy cluster none may, and the version must become
- * active.
+ * healthy cluster. Under faults, a node may stop with advice. In a healthy cluster none may, and the version must
+ * become active.
  */
 final class ApplicationUpgrades extends Feature {
     static final String STOPS_NO_NODE = "Rollout Stops No Node";

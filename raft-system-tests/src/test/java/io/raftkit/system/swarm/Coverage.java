@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The features that have had an effect in some runs, and the causes and risks that nodes have reported. Thread-safe. */
+/**
+ * The features that have had an effect in some runs, and the causes and risks that nodes have reported. Thread-safe.
+ */
 public final class Coverage {
     /** These need a server of another release, or a real transport. */
     private static final Set<Enum<?>> NOT_SIMULATED = Set.of(NodeHealth.Cause.OTHER, Risk.Kind.CREDENTIALS);

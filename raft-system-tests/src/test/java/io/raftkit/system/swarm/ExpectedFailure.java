@@ -8,7 +8,8 @@ import java.util.stream.Stream;
 
 /**
  * The bugs of the product that the simulation finds, and that are not fixed yet. A seed that ends with one of them does
- * not fail the build. {@code ExpectedFailuresTest} fails once a bug is no longer found, so that its fix removes it here.
+ * not fail the build. {@code ExpectedFailuresTest} fails once a bug is no longer found, so that its fix removes it
+ * here.
  */
 public enum ExpectedFailure {
     /** Different results count as proof of different states, so a correct replica is reported, or outvoted. */

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Members rebuild their states from others without a need. Each rebuild ends, and its state is no older than before. */
+/**
+ * Members rebuild their states from others without a need. Each rebuild ends, and its state is no older than before.
+ */
 final class Rebuilds extends Feature {
     private final List<BooleanSupplier> haveEnded = new ArrayList<>();
 
@@ -45,7 +47,9 @@ final class Rebuilds extends Feature {
         return node.risks().toString().contains("had this state before it was replaced");
     }
 
-    /** That is right if the member's later snapshot was corrupt: the product cannot know that the old state was correct. */
+    /**
+     * That is right if the member's later snapshot was corrupt: the product cannot know that the old state was correct.
+     */
     @Override
     boolean explains(Replica replica, Risk.Kind risk) {
         boolean isRight = risk == Risk.Kind.REPLICAS_DIFFER

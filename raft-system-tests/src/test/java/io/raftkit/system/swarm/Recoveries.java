@@ -12,8 +12,9 @@ import io.raftkit.testkit.simulation.observation.FaultKind;
 import java.util.List;
 
 /**
- * All members but one are lost, and the survivor begins a new cluster, which the others join. Under faults, the survivor
- * is up to date, so all oracles go on. In the end one lags, and must keep all writes up to the entry that it announces.
+ * All members but one are lost, and the survivor begins a new cluster, which the others join. Under faults, the
+ * survivor is up to date, so all oracles go on. In the end one lags, and must keep all writes up to the entry that it
+ * announces.
  */
 final class Recoveries extends Feature {
     Recoveries(Swarm swarm) {

@@ -3,7 +3,9 @@ package io.raftkit.system.swarm;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 
-/** The state is in a file, whose commits meet crashes and full disks. The oracle "State Behind Log" checks each commit. */
+/**
+ * The state is in a file, whose commits meet crashes and full disks. The oracle "State Behind Log" checks each commit.
+ */
 final class StateOnDisk extends Feature {
     StateOnDisk(Swarm swarm) {
         super(swarm);
