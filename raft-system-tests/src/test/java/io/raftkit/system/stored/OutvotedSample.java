@@ -28,15 +28,18 @@ final class OutvotedSample implements Sample {
 
     @Override
     public void check(Path directory) throws Exception {
-        List<RaftServerBuilder> builders = Nodes.three(directory, Ledger::server);
-        try (RaftServer wrong = builders.get(2).start()) {
+        try (RaftServer wrong = Nodes.three(directory, Ledger::server).get(2).start()) {
             // Without peers, only the note can tell.
             Eventually.holds(
                     "the stored verdict", () -> wrong.node().health().reason().contains("rebuild"));
-            try (RaftServer first = builders.get(0).start();
-                    RaftServer second = builders.get(1).start()) {
-                Ledger.assertApplied(Nodes.serving(first.node()), 30);
-                Ledger.assertApplied(Nodes.serving(second.node()), 31);
+        }
+        // The third starts last: if it won the first election, results would come from its state until it hands over.
+        List<RaftServerBuilder> builders = Nodes.three(directory, Ledger::server);
+        try (RaftServer first = builders.get(0).start();
+                RaftServer second = builders.get(1).start()) {
+            Ledger.assertApplied(Nodes.serving(first.node()), 30);
+            Ledger.assertApplied(Nodes.serving(second.node()), 31);
+            try (RaftServer wrong = builders.get(2).start()) {
                 wrong.node().rebuildState().join();
                 Ledger.assertApplied(Nodes.serving(wrong.node()), 32);
             }
