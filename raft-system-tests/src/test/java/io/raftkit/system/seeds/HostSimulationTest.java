@@ -85,6 +85,6 @@ class HostSimulationTest {
     void theSameSeedGivesTheSameRun() {
         assertThat(HostSimulation.of(1000).groups(3).run())
                 .isEqualTo(HostSimulation.of(1000).groups(3).run());
-        assertThat(run(1001, new Coverage())).isPresent().isEqualTo(run(1001, new Coverage()));
+        assertThat(run(1002, new Coverage())).isPresent().isEqualTo(run(1002, new Coverage()));
     }
 }

@@ -21,10 +21,10 @@ public enum ExpectedFailure {
             474, FeatureKind.TIMESTAMPED_CAPTURES, "No False Alarm: all states are equal.* began with"),
 
     /** A member that got its state from a wrong replica helps to outvote the correct one. */
-    COPY_OUTVOTES_THE_CORRECT_REPLICA(711, FeatureKind.DIVERGENCE, "No Harmful Advice: .* had the last correct state"),
+    COPY_OUTVOTES_THE_CORRECT_REPLICA(72, FeatureKind.DIVERGENCE, "No Harmful Advice: .* had the last correct state"),
 
     /** Upgraded members take no snapshot without the removed field, so the last one has no source, and stops. */
-    REMOVED_FEATURE_STOPS_A_NODE(12, FeatureKind.UPGRADES, "Rollout Stops No Node: .* has StateWithoutWaiting");
+    REMOVED_FEATURE_STOPS_A_NODE(18, FeatureKind.UPGRADES, "Rollout Stops No Node: .* has StateWithoutWaiting");
 
     /** A seed of standalone nodes that has found it. It only shortens the search. */
     final long knownSeed;

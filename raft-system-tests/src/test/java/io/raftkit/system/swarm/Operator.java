@@ -196,9 +196,13 @@ final class Operator {
                 }
             }
             case LOG_DISK_HUNG -> replaceDisk(replica);
+            case REMOVED -> { // a member that was added again cannot learn that while its disk hangs
+                if (replica.isMember() && node.health().reason().contains("the disk hangs")) {
+                    replaceDisk(replica);
+                }
+            }
             // These end by themselves, or with the fault that has caused them.
             case NONE,
-                    REMOVED,
                     LOG_DISK_FULL,
                     STATE_DISK_FULL,
                     STATE_DISK_HUNG,
