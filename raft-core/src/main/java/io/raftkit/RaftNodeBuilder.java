@@ -17,6 +17,7 @@ import io.raftkit.runtime.limits.NodeLimits;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.Listeners;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Outvoting;
 import io.raftkit.runtime.snapshot.SnapshotSchedule;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.spi.Admission;
@@ -65,7 +66,7 @@ public final class RaftNodeBuilder {
     private @Nullable RandomGenerator random;
     private boolean isNonBlocking;
     private boolean neverBootstraps;
-    private boolean outvotesReplicas = true;
+    private Outvoting outvoting = Outvoting.BY_STATES;
     private Duration linger = DEFAULT_LINGER;
     private Duration maxLinger = STRETCHED_LINGER;
     private boolean holdsVersion;
@@ -291,12 +292,16 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * Whether a majority of the voters can outvote this node if its {@linkplain RaftConfig#compareReplicas results
-     * differ} from theirs; default true. It is then not ready, hands over its leadership and gives no snapshot or
-     * backup, until {@link RaftNode#rebuildState} or {@link RaftNode#acceptState}. With false, that is only reported.
+     * Whether {@linkplain RaftConfig#compareReplicas different results} are enough for a majority of the voters to
+     * outvote this node. An outvoted node is not ready, hands over its leadership and gives no snapshot or backup, until
+     * {@link RaftNode#rebuildState} or {@link RaftNode#acceptState}.
+     *
+     * <p>Without this setting, the members compare hashes of their states, and only a state that is proven different is
+     * outvoted. With true, a state that cannot be compared, such as one on disk, is outvoted too. With false, the node
+     * only reports different results, and does not ask for hashes.
      */
     public RaftNodeBuilder outvoteReplicas(boolean value) {
-        outvotesReplicas = value;
+        outvoting = value ? Outvoting.BY_RESULTS : Outvoting.NEVER;
         return this;
     }
 
@@ -337,7 +342,7 @@ public final class RaftNodeBuilder {
                 linger,
                 maxLinger,
                 levels,
-                outvotesReplicas && config.compareReplicas(),
+                config.compareReplicas() ? outvoting : Outvoting.NEVER,
                 NodeLimits.NONE,
                 neverBootstraps,
                 holdsVersion,

@@ -50,7 +50,7 @@ final class ApplyWatch {
     }
 
     private void heldUp(@Nullable Throwable stack) {
-        if (!early.lifecycle().isRunning() || node.applier().isRestoring()) {
+        if (!early.lifecycle().isRunning() || node.condition().now().isRestoring()) {
             return;
         }
         early.reporter().applyingIsHeldUp(stack);

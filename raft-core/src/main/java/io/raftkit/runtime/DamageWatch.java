@@ -7,7 +7,8 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.ReplicaCondition;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
@@ -53,7 +54,7 @@ final class DamageWatch {
     private final Verifier snapshots;
     private final Verifier state;
     private final List<Verifier> stores;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final StateRebuild rebuild;
     private final Applier applier;
     private final NodeSettings settings;
@@ -76,7 +77,7 @@ final class DamageWatch {
     @Inject
     DamageWatch(
             NodePorts ports,
-            StateTrust trust,
+            ConditionTracker condition,
             StateRebuild rebuild,
             Applier applier,
             NodeSettings settings,
@@ -88,7 +89,7 @@ final class DamageWatch {
         this.stores = Stream.of(state, snapshots, log)
                 .filter(store -> !store.equals(Verifier.NONE))
                 .toList();
-        this.trust = trust;
+        this.condition = condition;
         this.rebuild = rebuild;
         this.applier = applier;
         this.settings = settings;
@@ -106,7 +107,7 @@ final class DamageWatch {
             distrust(start.damage());
         }
         if (!start.hasState()) {
-            applier.startWithoutState();
+            condition.change(ReplicaCondition::unusable);
         }
         Runnable review = () -> bulk.execute(lifecycle.guard(this::review));
         log.onDamage(review);
@@ -125,7 +126,7 @@ final class DamageWatch {
     private void distrust(String damage) {
         String description = damage + ". " + settings + " fetches the state of another member. If none is intact,"
                 + " restart it, which uses a snapshot of its own if the log continues one, or restore a backup";
-        trust.damaged(description);
+        condition.change(now -> now.corrupted(description));
         LOG.error("{}", description);
     }
 
@@ -134,7 +135,8 @@ final class DamageWatch {
             verify(stores.get(store), null, true, () -> round(store + 1, begun));
             return;
         }
-        if (trust.damage() == null && !applier.isRestoring()) { // found just as the state was replaced
+        if (condition.now().damage() == null
+                && !condition.now().isRestoring()) { // found just as the state was replaced
             state.damage().ifPresent(this::distrust);
         }
         review();
@@ -195,7 +197,7 @@ final class DamageWatch {
     private void replaceSnapshot(long pause) {
         if (snapshots.damage().isEmpty()) {
             isReplacingSnapshot = false;
-        } else if (trust.objectionToSnapshot() != null) {
+        } else if (!condition.now().canSnapshot()) {
             later(SECOND, () -> replaceSnapshot(pause));
         } else {
             var unused = applier.takeSnapshot()
@@ -221,7 +223,7 @@ final class DamageWatch {
 
     private List<String> unmended() {
         return Stream.of(
-                        Optional.ofNullable(trust.damage()).or(state::damage),
+                        Optional.ofNullable(condition.now().damage()).or(state::damage),
                         snapshots.damage().map(damage -> damage + ". " + settings + " replaces that snapshot"),
                         log.damage()
                                 .map(damage -> damage + ". Keep the server running until a compaction has removed"

@@ -11,7 +11,7 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
-import io.raftkit.runtime.checksum.ReplicaComparison;
+import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.Inbox;

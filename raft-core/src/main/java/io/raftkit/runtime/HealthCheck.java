@@ -6,8 +6,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.runtime.ServiceProbe.Stalls;
-import io.raftkit.runtime.apply.Applier;
-import io.raftkit.runtime.checksum.ReplicaComparison;
+import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
@@ -15,7 +14,7 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.request.ReadQueue;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.version.Rollout;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -37,10 +36,10 @@ final class HealthCheck {
     private record Problem(Cause cause, boolean stopsReads, String description) {}
 
     private final NodeSettings settings;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final Lifecycle lifecycle;
     private final Availability availability;
-    private final Applier applier;
+
     private final ReadQueue reads;
     private final Peers peers;
     private final ReplicaComparison comparison;
@@ -58,10 +57,9 @@ final class HealthCheck {
     @Inject
     HealthCheck(
             NodeSettings settings,
-            StateTrust trust,
+            ConditionTracker condition,
             Lifecycle lifecycle,
             Availability availability,
-            Applier applier,
             PendingReads reads,
             Peers peers,
             ReplicaComparison comparison,
@@ -76,10 +74,10 @@ final class HealthCheck {
         this.rollout = rollout;
         this.otherClusters = otherClusters;
         this.settings = settings;
-        this.trust = trust;
+        this.condition = condition;
         this.lifecycle = lifecycle;
         this.availability = availability;
-        this.applier = applier;
+
         this.reads = reads.queue();
         this.peers = peers;
         this.comparison = comparison;
@@ -96,11 +94,16 @@ final class HealthCheck {
         }
         Stalls stalls = probe.stalls(status);
         List<Problem> problems = problems(status, stalls, withoutLeader);
-        trust.consequences().ifPresent(text -> problems.add(new Problem(Cause.REPLICAS_DIFFER, true, text)));
+        condition
+                .report()
+                .ifPresent(text -> problems.add(
+                        new Problem(Cause.REPLICAS_DIFFER, condition.now().isOutvoted(), text)));
         comparison.differences().stream()
-                .filter(each -> !trust.isOutvoted() || !each.node().equals(settings.self()))
+                .filter(each ->
+                        problems.stream().noneMatch(known -> known.description().startsWith(each.description())))
                 .map(ReplicaDifference::description)
                 .distinct()
+                .toList()
                 .forEach(description -> problems.add(new Problem(Cause.REPLICAS_DIFFER, false, description)));
         // No cause: a stranger must change no probe, and no decision that depends on the cause.
         otherClusters.risk().ifPresent(risk -> problems.add(new Problem(Cause.NONE, false, risk.description())));
@@ -213,9 +216,9 @@ final class HealthCheck {
             String what = "has waited " + text(stalls.state()) + " for a commit of its state: that disk hangs";
             problems.add(problem(Cause.STATE_DISK_HUNG, false, what));
         }
-        if (applier.isPaused()) {
+        if (condition.now().awaitsSnapshot()) {
             problems.add(problem(Cause.RESTORING, true, "is rebuilding its state from another member's snapshot"));
-        } else if (applier.isRestoring()) {
+        } else if (condition.now().isRestoring()) {
             problems.add(problem(Cause.RESTORING, true, "is restoring a snapshot"));
         } else if (!stalls.applyLoop().isZero()) {
             String what = "has waited " + text(stalls.applyLoop())

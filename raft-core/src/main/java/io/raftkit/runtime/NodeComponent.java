@@ -11,7 +11,7 @@ import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.StateRebuild;
 import io.raftkit.runtime.apply.VersionDeclarer;
 import io.raftkit.runtime.checksum.FirstState;
-import io.raftkit.runtime.checksum.ReplicaComparison;
+import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -22,7 +22,7 @@ import io.raftkit.runtime.request.StartedNode;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.timer.LeaderTimers;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -102,7 +102,7 @@ interface NodeComponent extends StartedNode {
                 @BindsInstance NodeLoops loops,
                 @BindsInstance RecoveredLog log,
                 @BindsInstance StateOwner owner,
-                @BindsInstance StateTrust trust,
+                @BindsInstance ConditionTracker condition,
                 @BindsInstance ClientRequests requests,
                 @BindsInstance RaftCore core);
     }

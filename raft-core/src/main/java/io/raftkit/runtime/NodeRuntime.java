@@ -24,7 +24,7 @@ import io.raftkit.runtime.request.NodeSessionLink;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.state.ApplicationState;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
@@ -50,7 +50,7 @@ public final class NodeRuntime implements AutoCloseable {
     private final NodeSettings settings;
     private final NodePorts ports;
     private final EarlyParts early;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final CommandLimit commandLimit;
     private final NodeMonitor monitor;
     private final ClientRequests requests;
@@ -77,7 +77,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.ports = ports;
         this.early = EarlyParts.create(
                 this.settings, ports.listener(), ports.loops(), ports.hosting().watch());
-        this.trust = new StateTrust(this.settings, ports.snapshots());
+        this.condition = new ConditionTracker(this.settings, ports.snapshots());
         this.commandLimit = new CommandLimit(settings.config().maxCommandBytes(), maxPayloadBytes);
         this.monitor = new NodeMonitor(this.settings, early, () -> node);
         CommandCheck check = new CommandCheck(this.settings, commandLimit, ports.application());
@@ -167,13 +167,13 @@ public final class NodeRuntime implements AutoCloseable {
             isMachineClaimed = true;
             incarnation = log.incarnation();
 
-            trust.recover(beginning == null ? 0 : beginning.index());
+            condition.recover(beginning == null ? 0 : beginning.index());
             RaftCore core = recoverCore(log, start, loops);
 
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
             NodeComponent wired = DaggerNodeComponent.factory()
-                    .create(ports, early, settings, loops, log, owner, trust, requests, core);
+                    .create(ports, early, settings, loops, log, owner, condition, requests, core);
             wired.shapeCheck().run(start, wired.status().configuration());
             wired.versionDeclarer().start(wired.status().configuration());
             early.lifecycle().onFailure(cause -> failed(wired, cause));
@@ -182,6 +182,7 @@ public final class NodeRuntime implements AutoCloseable {
 
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
             noteFirstState(wired, position, log, beginning);
+            wired.rebuild().start();
             wired.damageWatch().start(start);
             if (ports.loops() instanceof SkippingLoops skipping) {
                 skipping.connect(wired.timers()::skipTo);
@@ -189,6 +190,7 @@ public final class NodeRuntime implements AutoCloseable {
             connect(wired);
             wired.raftLoop().start();
             wired.healthWatch().start();
+            wired.comparison().start();
             watch(wired, loops);
             node = wired;
             Listening.await(settings, ports, wired.peers());

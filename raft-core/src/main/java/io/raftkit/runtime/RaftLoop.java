@@ -9,7 +9,7 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.ApplyLag;
 import io.raftkit.runtime.apply.StateRebuild;
-import io.raftkit.runtime.checksum.ReplicaComparison;
+import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.HeapBytes;
@@ -27,7 +27,7 @@ import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.SessionExpiry;
 import io.raftkit.runtime.snapshot.SnapshotSender;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.timer.LeaderTimers;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver.Stage;
@@ -66,7 +66,7 @@ final class RaftLoop implements Effect.Visitor {
     private final ServiceProbe probe;
     private final StateRebuild rebuild;
     private final ReplicaComparison comparison;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final EventReporter reporter;
@@ -111,7 +111,7 @@ final class RaftLoop implements Effect.Visitor {
             ServiceProbe probe,
             StateRebuild rebuild,
             ReplicaComparison comparison,
-            StateTrust trust,
+            ConditionTracker condition,
             Lifecycle lifecycle,
             Measurements measurements,
             EventReporter reporter,
@@ -139,7 +139,7 @@ final class RaftLoop implements Effect.Visitor {
         this.probe = probe;
         this.rebuild = rebuild;
         this.comparison = comparison;
-        this.trust = trust;
+        this.condition = condition;
         this.lifecycle = lifecycle;
         this.measurements = measurements;
         this.reporter = reporter;
@@ -192,7 +192,7 @@ final class RaftLoop implements Effect.Visitor {
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
         lastTerm = core.lastTerm();
         status = withLastApplied(core.status(0));
-        core.setBehind(lag.update(status, raft.nanoTime()) || trust.avoidsLeading());
+        core.setBehind(lag.update(status, raft.nanoTime()) || !condition.now().shouldLead());
         inbox.replicating(status.isLeader() && status.commitIndex() < status.lastIndex());
         watch.writing(core.isWriting());
         if (core.isQuiet()) {
@@ -412,7 +412,7 @@ final class RaftLoop implements Effect.Visitor {
         if (!isSameLeader && changed.leader() != null) {
             probe.send();
             if (!changed.isLeader()) {
-                trust.deniedTo(null);
+                condition.deniedTo(null);
             }
         }
         lastChange = changed;

@@ -4,7 +4,7 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
-import io.raftkit.runtime.checksum.ReplicaComparison;
+import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;

@@ -88,7 +88,8 @@ public interface NodeListener {
 
     /**
      * A member's state machine has given other results or events than those of other members. Called once on the leader
-     * that finds it, and once on that member. Both go on as before.
+     * that finds it, and once on that member. This is only a suspicion: if the states are equal, no risk
+     * follows, and the call may be repeated for later entries.
      */
     default void replicaDiffers(ReplicaDifference difference) {}
 

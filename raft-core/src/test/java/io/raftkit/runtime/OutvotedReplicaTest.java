@@ -83,7 +83,8 @@ class OutvotedReplicaTest {
         states.put(id, state);
         cluster.start(
                 id,
-                node -> settings.apply(node.stateMachine(state)
+                node -> settings.apply((isOnDisk ? node.outvoteReplicas(true) : node)
+                        .stateMachine(state)
                         .config(SHORT_LOG)
                         .transport(cluster.losing(id, message -> isLost.test(id, message)))));
     }
@@ -182,10 +183,12 @@ class OutvotedReplicaTest {
                 "n3",
                 node -> node.members(IDS.stream().map(VirtualCluster::endpoint).toList())
                         .snapshots(store));
+        isLost = (sender, message) -> message instanceof Message.ChecksumsResponse; // equal states would end the mark
         cluster.pass(SECONDS);
         assertThat(health("n3").reason()).contains("'raftkit member rebuild n3'");
 
         cluster.get(cluster.node("n3").rebuildState());
+        isLost = (sender, message) -> false;
 
         assertAllHealthyWith("a");
     }
@@ -206,6 +209,7 @@ class OutvotedReplicaTest {
     @Test
     void anInterruptedRebuildFailsAndLeavesTheMark() throws IOException {
         spoil("n3");
+        cluster.get(cluster.node("n3").snapshot());
         isLost = (sender, message) -> message instanceof Message.SnapshotPiece;
         CompletableFuture<Long> rebuilt = cluster.node("n3").rebuildState();
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT);
@@ -229,22 +233,45 @@ class OutvotedReplicaTest {
     }
 
     @Test
-    void aDifferenceWithoutAMajorityOutlastsRestartsUntilALaterRunDecides() throws IOException {
+    void onlyTheStatesCanDecideARunThatTheThirdMemberLacks() throws IOException {
         cluster.get(cluster.node("n3").snapshot());
-        restart("n3"); // it has no checksum of this run
+        cluster.stop("n3");
         spoil("n2");
+        cluster.pass(SECONDS.multipliedBy(2));
         cluster.get(cluster.node("n2").snapshot());
         restart("n2");
         for (String id : List.of("n1", "n2")) {
-            assertThat(health(id).reason()).contains("n1 and n2 differ", "no majority");
+            assertThat(health(id).reason())
+                    .contains("n1 and n2 differ", "no majority", "'raftkit member accept --all'");
             assertThat(health(id).isReady()).isTrue();
         }
 
+        start("n3");
         reachNextRun();
 
-        assertThat(health("n2").reason()).contains("n2 differs from n1 and n3", "n2 is outvoted");
-        cluster.get(cluster.node("n2").rebuildState());
-        assertAllHealthyWith("ab");
+        assertThat(health("n2").isReady()).isEqualTo(isOnDisk);
+        assertThat(health("n1").isReady()).isTrue();
+    }
+
+    @Test
+    void aCopyOfASuspectIsNoWitnessAlsoAfterARestart() throws IOException {
+        cluster.stop("n3");
+        spoil("n1");
+        compactWithout("n3");
+
+        start("n3");
+        cluster.pass(SECONDS);
+        restart("n3");
+        reachNextRun();
+
+        assertThat(state("n3").text()).startsWith("wrong");
+        assertThat(IDS).allMatch(id -> health(id).isReady());
+        assertThat(health("n1").reason()).contains("n1 and n2 differ");
+        assertThat(health("n2").reason())
+                .contains(
+                        isOnDisk
+                                ? "States on disk cannot be compared"
+                                : "[n1, n3] against [n2]; n3 got a peer's snapshot");
     }
 
     private void reachNextRun() {
@@ -282,6 +309,10 @@ class OutvotedReplicaTest {
     private void leaveBehind(String id) {
         cluster.stop(id);
         cluster.pass(SECONDS);
+        compactWithout(id);
+    }
+
+    private void compactWithout(String id) {
         for (int i = 0; i < 4; i++) {
             write("c".repeat(100));
             IDS.stream()
@@ -353,7 +384,7 @@ class OutvotedReplicaTest {
         reachNextRun();
         spoil("n3", "n4", "n5");
 
-        assertThat(health("n1").reason()).startsWith("n1 differs from n3, n4 and n5");
-        assertThat(IDS).allMatch(id -> health(id).isReady());
+        assertThat(health("n3").reason()).contains("from n1 and n2");
+        assertThat(IDS).filteredOn(id -> !health(id).isReady()).containsExactly("n3");
     }
 }

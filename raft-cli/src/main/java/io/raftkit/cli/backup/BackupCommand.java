@@ -5,6 +5,7 @@ import io.raftkit.cli.cluster.ClusterAccess;
 import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.LostHosts;
+import io.raftkit.cli.cluster.ServerView;
 import io.raftkit.client.BackupSource;
 import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.GroupId;
@@ -73,24 +74,38 @@ public final class BackupCommand implements Callable<Integer> {
             try (HostsAccess hosts = cluster.hosts()) {
                 if (host != null) {
                     SurveyedGroup chosen = new Deployment(hosts.survey()).on(host, group);
-                    return save(() -> GroupBackups.requireOf(chosen, hosts.backupOnlyOf(chosen)));
+                    return save(
+                            () -> GroupBackups.requireOf(chosen, hosts.backupOnlyOf(chosen)),
+                            GroupBackups.differs(chosen));
                 }
                 if (hosts.loneNodes().isEmpty()) {
                     SurveyedGroup current = new Deployment(hosts.survey()).current(group);
-                    return save(() -> GroupBackups.open(hosts, current));
+                    return save(() -> GroupBackups.open(hosts, current), GroupBackups.differs(current));
                 }
             }
         }
         try (ClusterAccess servers = cluster.connect()) {
-            return save(servers::backup);
+            return save(servers::backup, differ(servers));
         }
     }
 
-    private int save(BackupSource source) throws IOException {
+    /** A server without a status, such as one whose page is switched off, can still make a backup. */
+    private static boolean differ(ClusterAccess servers) {
+        try {
+            return servers.servers().values().stream().anyMatch(ServerView::reportsDifference);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private int save(BackupSource source, boolean replicasDiffer) throws IOException {
         try (SnapshotStream backup = open(source)) {
             Snapshot saved = SnapshotWork.withProgress(
                     backup.snapshot(), progress -> SnapshotArchive.save(backup, file, progress));
-            String done = file + " is verified: " + SnapshotWork.describe(saved) + SnapshotWork.group(file);
+            String outcome = replicasDiffer
+                    ? " is saved, but its data may be wrong, because the replicas differ (see 'raftkit status'): "
+                    : " is verified: ";
+            String done = file + outcome + SnapshotWork.describe(saved) + SnapshotWork.group(file);
             SnapshotWork.print(cluster.out(), cluster.isJson(), saved, List.of(done));
         }
         return 0;

@@ -39,6 +39,7 @@ final class GroupBackups {
             List<GroupId> names = deployment.groupNames();
             int total = names.size();
             List<String> failures = new ArrayList<>();
+            List<GroupId> differing = new ArrayList<>();
             long bytes = 0;
             int tried = 0;
             for (GroupId name : names) {
@@ -47,6 +48,9 @@ final class GroupBackups {
                     bytes += SnapshotWork.withProgress(
                                     backup.snapshot(), progress -> SnapshotArchive.save(backup, file, progress))
                             .sizeBytes();
+                    if (differs(deployment.current(name))) {
+                        differing.add(name);
+                    }
                 } catch (IOException | RaftException e) {
                     failures.add(name + ": " + ErrorText.of(e));
                 }
@@ -54,8 +58,8 @@ final class GroupBackups {
                     cluster.progress((tried - failures.size()) + " of " + total + " groups are saved");
                 }
             }
-            String saved =
-                    (total - failures.size()) + " of " + total + " groups are saved and verified in " + directory;
+            String saved = (total - failures.size()) + " of " + total + " groups are saved "
+                    + (differing.isEmpty() ? "and verified " : "") + "in " + directory;
             if (!failures.isEmpty()) {
                 throw new IOException("only " + saved + ". Not saved: "
                         + String.join("; ", failures.subList(0, Math.min(failures.size(), MAX_REASONS)))
@@ -64,9 +68,20 @@ final class GroupBackups {
             lost.requireComplete(deployment.survey(), total + " groups are saved in " + directory);
             backups.finish(names);
             cluster.done(saved + ", " + bytes + " bytes of state"
+                    + (differing.isEmpty()
+                            ? ""
+                            : ". The data of " + differing
+                                    + " may be wrong, because their replicas differ: see 'raftkit status'")
                     + deployment.note().map(note -> ". " + note).orElse(""));
         }
         return 0;
+    }
+
+    /** The facts of a replica have the text of its health, but not the cause. All releases use these words. */
+    static boolean differs(SurveyedGroup group) {
+        return group.replicas().values().stream()
+                .anyMatch(replica -> replica.problem().contains(" in the results or events of ")
+                        || replica.problem().contains(" began with different data"));
     }
 
     static SnapshotStream open(HostsAccess hosts, SurveyedGroup group) throws IOException {

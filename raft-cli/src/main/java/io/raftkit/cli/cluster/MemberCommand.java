@@ -7,6 +7,8 @@ import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -143,14 +145,40 @@ public final class MemberCommand {
                 "It may then lead, make backups, and send that state to the others."
             },
             footer = {"", "Example: raftkit member accept 3"})
-    int accept(@Mixin Cluster in, @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
+    int accept(
+            @Mixin Cluster in,
+            @Parameters(paramLabel = "ID", arity = "0..1", description = "The id of the member.") @Nullable String id,
+            @Option(names = "--all", description = "Accept the states of all members, to end a false alarm.")
+                    boolean isForAll)
             throws IOException {
-        NodeId member = parsed(NodeId::of, id);
-        try (ClusterAccess cluster = in.connect()) {
-            cluster.acceptState(member);
+        if (isForAll == (id != null)) {
+            throw in.wrongUsage("name either the ID of a member or --all");
         }
-        in.done("the state of node " + id + " counts as right");
+        NodeId named = id == null ? null : parsed(NodeId::of, id);
+        try (ClusterAccess cluster = in.connect()) {
+            if (named == null) {
+                acceptAll(cluster);
+            } else {
+                cluster.acceptState(named);
+            }
+        }
+        in.done(isForAll ? "the states of all members count as right" : "the state of node " + id + " counts as right");
         return 0;
+    }
+
+    private static void acceptAll(ClusterAccess cluster) throws IOException {
+        List<String> failures = new ArrayList<>();
+        for (Member member : cluster.members().members()) {
+            try {
+                cluster.acceptState(member.id());
+            } catch (IOException e) {
+                failures.add(member.id() + " (" + e.getMessage() + ")");
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw new IOException("all states are accepted, except those of " + String.join(", ", failures)
+                    + ". Repeat the command when all members answer");
+        }
     }
 
     @Command(

@@ -140,6 +140,11 @@ public record ServerView(
         return details == null ? List.of() : details.risks();
     }
 
+    /** Whether it reports that the replicas of its group differ. */
+    public boolean reportsDifference() {
+        return risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
+    }
+
     Optional<Release> release() {
         return Optional.ofNullable(details).map(Details::release);
     }

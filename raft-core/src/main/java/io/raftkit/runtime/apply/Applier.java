@@ -11,9 +11,7 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.RequestId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
-import io.raftkit.runtime.checksum.ReplicaComparison;
 import io.raftkit.runtime.checksum.RunChecksums;
-import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeLog;
@@ -25,18 +23,16 @@ import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.EventFeed;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.SessionExpiry;
-import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
+import io.raftkit.runtime.snapshot.StateHasher;
 import io.raftkit.runtime.state.ApplicationState;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.ReplicaCondition;
 import io.raftkit.runtime.timer.LeaderTimers;
 import io.raftkit.spi.NodeObserver.Stage;
 import jakarta.inject.Inject;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -55,17 +51,16 @@ public final class Applier {
     private final LeaderTimers timers;
     private final EventFeed events;
     private final RunChecksums checksums;
-    private final ReplicaComparison comparison;
-    private final SnapshotReader snapshots;
+    private final StateHasher hasher;
+    private final SnapshotRestorer restorer;
     private final PendingProposals proposals;
     private final PendingReads reads;
     private final SnapshotTaker snapshotTaker;
     private final StateCommitter committer;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final ReplayGuard guard;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
-    private final EventReporter reporter;
     private final BatchTime time = new BatchTime();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
@@ -74,8 +69,7 @@ public final class Applier {
 
     private volatile long commitIndex;
     private volatile long lastApplied;
-    private volatile boolean isRestoring;
-    private volatile boolean isPaused;
+    private volatile Consumer<ReplayGuard.Fetch> onFetch = fetch -> {};
 
     private volatile Runnable afterApplying = () -> {};
 
@@ -90,9 +84,6 @@ public final class Applier {
     /** Whether the state machine is noted as used. */
     private boolean isMachineUsed;
 
-    /** A snapshot or a command has failed halfway. Until a snapshot is restored, the state is neither old nor new. */
-    private boolean isHalfRestored;
-
     @Inject
     Applier(
             NodeLoops loops,
@@ -104,17 +95,16 @@ public final class Applier {
             LeaderTimers timers,
             EventFeed events,
             RunChecksums checksums,
-            ReplicaComparison comparison,
-            SnapshotReader snapshots,
+            StateHasher hasher,
+            SnapshotRestorer restorer,
             PendingProposals proposals,
             PendingReads reads,
             SnapshotTaker snapshotTaker,
             StateCommitter committer,
-            StateTrust trust,
+            ConditionTracker condition,
             ReplayGuard guard,
             Lifecycle lifecycle,
-            Measurements measurements,
-            EventReporter reporter) {
+            Measurements measurements) {
         this.loops = loops;
         this.settings = settings;
         this.log = log;
@@ -124,18 +114,18 @@ public final class Applier {
         this.timers = timers;
         this.events = events;
         this.checksums = checksums;
-        this.comparison = comparison;
-        this.snapshots = snapshots;
+        this.hasher = hasher;
+        this.restorer = restorer;
         this.proposals = proposals;
         this.reads = reads;
         this.snapshotTaker = snapshotTaker;
         this.committer = committer;
         committer.connect(this::metadata, this::schedule);
-        this.trust = trust;
+        this.condition = condition;
         this.guard = guard;
         this.lifecycle = lifecycle;
         this.measurements = measurements;
-        this.reporter = reporter;
+        hasher.connect(this::schedule);
     }
 
     /** Sets the task that follows each batch and each snapshot that is restored. */
@@ -148,9 +138,9 @@ public final class Applier {
         return lastApplied;
     }
 
-    /** Whether the state is being replaced by a snapshot's, which may take long. From any thread. */
-    public boolean isRestoring() {
-        return isRestoring;
+    /** Sets the task that fetches a snapshot in place of entries. Applying is paused until that ends. */
+    void onFetch(Consumer<ReplayGuard.Fetch> task) {
+        onFetch = task;
     }
 
     /** The node's own log is durable up to {@code index}. */
@@ -164,7 +154,7 @@ public final class Applier {
         schedule();
     }
 
-    private void schedule() {
+    void schedule() {
         if (isScheduled.compareAndSet(false, true)) {
             scheduledAt = measurements.isObserved() ? loops.apply().nanoTime() : 0;
             loops.apply().execute(lifecycle.guard(this::applyBatch));
@@ -176,11 +166,14 @@ public final class Applier {
         long since = scheduledAt;
         isScheduled.set(false);
         long target = commitIndex;
-        if (lastApplied >= target || isPaused() || committer.isWaiting()) {
+        if (lastApplied >= target || condition.now().awaitsSnapshot()) {
             return;
         }
-        if (isHalfRestored) {
+        if (condition.now().isRestoring()) { // an earlier attempt has failed halfway
             restoreLatest();
+            return;
+        }
+        if (committer.isWaiting() || lastApplied >= hasher.limit()) {
             return;
         }
         List<LogEntry> batch = restOfBatch;
@@ -193,7 +186,7 @@ public final class Applier {
         }
         long begun = loops.apply().nanoTime();
         List<LogEntry> entries = batch.subList(0, applyWithinTime(batch, begun));
-        if (isHalfRestored || entries.isEmpty()) {
+        if (!condition.now().canRead() || entries.isEmpty()) {
             return;
         }
         long applyNanos = loops.apply().nanoTime() - begun;
@@ -211,6 +204,7 @@ public final class Applier {
         events.deliver();
         timers.applied(lastTerm);
         sessionExpiry.applied(proposals::propose);
+        hasher.applied();
         long bytes = LogEntry.sizeBytes(entries);
         committer.applied(lastApplied, bytes); // first: a snapshot may commit the state
         snapshotTaker.applied(entries, bytes, applyNanos, this::metadata);
@@ -225,17 +219,33 @@ public final class Applier {
         int count = 0;
         do {
             int end = Math.min(batch.size(), count + time.entriesBetweenChecks());
-            end = count + guard.admit(batch.subList(count, end), state.levels());
+            end = count + admit(batch.subList(count, end));
             if (end == count) {
                 break;
             }
             applyAll(batch.subList(count, end));
             count = end;
         } while (count < batch.size()
-                && !isHalfRestored
+                && condition.now().canApply()
+                && lastApplied < hasher.limit()
                 && lifecycle.isRunning()
                 && loops.apply().nanoTime() - begun < BatchTime.MAX_NANOS);
         return count;
+    }
+
+    /** The number of these entries that may be applied now. */
+    private int admit(List<LogEntry> entries) {
+        ReplayGuard.Decision decision = guard.admit(entries, state.levels());
+        if (decision instanceof ReplayGuard.Apply apply) {
+            return (int) Math.min(apply.count(), hasher.limit() - lastApplied);
+        }
+        if (decision instanceof ReplayGuard.Fetch fetch) {
+            condition.change(ReplicaCondition::fetching);
+            onFetch.accept(fetch);
+        } else if (decision instanceof ReplayGuard.Stop stop) {
+            lifecycle.fail(new InvalidRequestException(stop.reason()));
+        }
+        return 0;
     }
 
     private void applyAll(List<LogEntry> entries) {
@@ -250,8 +260,7 @@ public final class Applier {
                 if (configuration == null) {
                     throw e;
                 }
-                trust.surviveOrThrow(e, configuration);
-                suspend();
+                condition.surviveOrThrow(e, configuration);
                 proposals.notApplied(waiting, i);
                 return;
             }
@@ -272,15 +281,7 @@ public final class Applier {
     }
 
     private void restoreLatest() {
-        latest().filter(snapshot -> snapshot.index() <= commitIndex).ifPresent(this::restore);
-    }
-
-    private Optional<Snapshot> latest() {
-        try {
-            return snapshots.latest();
-        } catch (IOException e) {
-            throw new StorageException(settings + ": the snapshots cannot be read: " + e, e);
-        }
+        restorer.latest().filter(snapshot -> snapshot.index() <= commitIndex).ifPresent(this::restore);
     }
 
     private Bytes apply(LogEntry entry) {
@@ -326,7 +327,7 @@ public final class Applier {
     /** Frees disk space: commits the state or takes a snapshot, and keeps none of the log that it covers. */
     public void compactLog(String reason) {
         loops.apply().execute(lifecycle.guard(() -> {
-            if (state.configuration() == null || isHalfRestored) {
+            if (state.configuration() == null || !condition.now().canRead()) {
                 return;
             }
             if (application.isOnDisk()) {
@@ -346,7 +347,7 @@ public final class Applier {
     public CompletableFuture<Snapshot> takeSnapshot(long index) {
         CompletableFuture<Snapshot> answer = snapshotTaker.request();
         loops.apply().execute(lifecycle.guard(() -> {
-            if (state.configuration() == null || isHalfRestored || lastApplied < index) {
+            if (state.configuration() == null || !condition.now().canRead() || lastApplied < index) {
                 answer.completeExceptionally(new InvalidRequestException(
                         settings + " has not applied entry " + index + " yet: there is no state to save"));
             } else {
@@ -376,17 +377,6 @@ public final class Applier {
                 })));
     }
 
-    /** Whether no entries are applied, because the state is being rebuilt. From any thread. */
-    public boolean isPaused() {
-        return isPaused || trust.isUnusable();
-    }
-
-    /** Keeps the state from passing the snapshot that is to replace it. On the apply loop, as are the next five. */
-    void pause(boolean value) {
-        isPaused = value;
-        schedule();
-    }
-
     /** Whether this node has the entries of a snapshot durably, and knows that they are committed. */
     boolean isInLog(Snapshot snapshot) {
         return snapshot.index() <= commitIndex && committer.isLogDurableTo(snapshot.index());
@@ -395,8 +385,8 @@ public final class Applier {
     /** The last entry of the state, or of a stored snapshot if that is later. */
     long newestOwnIndex() {
         return Math.max(
-                Math.max(lastApplied, trust.startIndex()),
-                latest().map(Snapshot::index).orElse(0L));
+                Math.max(lastApplied, condition.startIndex()),
+                restorer.latest().map(Snapshot::index).orElse(0L));
     }
 
     long commitIndex() {
@@ -407,29 +397,9 @@ public final class Applier {
         return snapshotTaker.isWriting();
     }
 
-    /** Restores a member's snapshot, even if it is no newer than the state, and reports whether that has succeeded. */
+    /** Restores a member's snapshot, unless the leader's later one has come first, and reports the success. */
     void rebuild(Snapshot snapshot, Consumer<Boolean> done) {
-        committer.whenIdle(() -> {
-            boolean isReplaced = snapshot.index() < lastApplied || replaceState(snapshot); // by the leader's later one
-            if (isReplaced) {
-                trust.replaced(lastApplied);
-            }
-            done.accept(isReplaced);
-        });
-    }
-
-    /** Applies and answers nothing until another member's snapshot is restored. Called before the first entry. */
-    public void startWithoutState() {
-        trust.unusable();
-        loops.apply().execute(lifecycle.guard(this::suspend));
-    }
-
-    private void suspend() {
-        isHalfRestored = true;
-        reads.suspend();
-        timers.suspend();
-        committer.restoring();
-        snapshotTaker.restoring();
+        committer.whenIdle(() -> done.accept(snapshot.index() < lastApplied || replaceState(snapshot, true)));
     }
 
     private void restore(Snapshot snapshot) {
@@ -437,46 +407,21 @@ public final class Applier {
             if (snapshot.index() <= lastApplied) {
                 return;
             }
-            if (trust.isUnusable() && snapshot.index() <= trust.startIndex()) {
-                return; // the node has started without it, because it is damaged
+            if (restorer.isSkipped(snapshot)) {
+                return;
             }
-            boolean mendsState =
-                    snapshot.sizeBytes() > 0 && application.verifier().damage().isPresent();
-            if (lastApplied == 0 && !mendsState && state.resume(snapshot.lastIncluded())) {
+            if (lastApplied == 0 && restorer.resumes(snapshot)) {
                 continueAfter(snapshot);
             } else {
-                replaceState(snapshot);
+                replaceState(snapshot, !restorer.isOwn(snapshot));
             }
         });
     }
 
-    /**
-     * Restores a snapshot that is newer than the state. If the store no longer has it, because it has a newer one, that
-     * one is restored later, when the core knows that it is committed: the state must never contain entries that are
-     * not known to be committed.
-     */
-    private boolean replaceState(Snapshot snapshot) {
-        isRestoring = true;
-        try (InputStream source = snapshots.open(snapshot)) {
-            application.markUsed();
-            suspend();
-            state.restore(source, snapshot.metadata());
-        } catch (IOException e) {
-            if (latest().filter(newer -> newer.index() > snapshot.index()).isEmpty()) {
-                String what = settings + ": the snapshot up to " + snapshot.lastIncluded();
-                throw new StorageException(what + " cannot be restored: " + e, e);
-            }
-            schedule();
-            return false;
-        } finally {
-            isRestoring = false;
-        }
-        isHalfRestored = false;
-        trust.restored(snapshot.index());
-        snapshotTaker.restored(snapshot); // first: continuing may run a request for a snapshot
-        continueAfter(snapshot);
-        reporter.snapshotInstalled(snapshot);
-        return true;
+    private boolean replaceState(Snapshot snapshot, boolean isOfPeer) {
+        boolean isReplaced = restorer.restore(snapshot, isOfPeer, this::continueAfter);
+        schedule();
+        return isReplaced;
     }
 
     private void continueAfter(Snapshot snapshot) {
@@ -490,7 +435,8 @@ public final class Applier {
         reads.applied(lastApplied);
         events.restored(lastApplied);
         timers.applied(lastTerm);
-        comparison.restored(lastApplied);
+        checksums.restored(lastApplied);
+        hasher.restored();
         sessionExpiry.applied(proposals::propose);
         committer.restored(snapshot);
         afterApplying.run();

@@ -1,15 +1,12 @@
 package io.raftkit.runtime.apply;
 
-import dagger.Lazy;
 import io.raftkit.consensus.CommandStamp;
-import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
 import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.Proposal;
-import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -51,6 +48,16 @@ import org.slf4j.LoggerFactory;
 final class ReplayGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayGuard.class);
 
+    /** What to do with the next entries. */
+    sealed interface Decision {}
+
+    record Apply(int count) implements Decision {}
+
+    /** Another member's snapshot should replace them; with {@code acceptsStored}, any that is ahead of the state. */
+    record Fetch(boolean isRequired, boolean acceptsStored) implements Decision {}
+
+    record Stop(String reason) implements Decision {}
+
     /** Why a snapshot should replace an entry; with {@code isFatal}, it must. */
     private record Doubt(String reason, boolean isFatal) {}
 
@@ -64,10 +71,10 @@ final class ReplayGuard {
     private final Durability durability;
     private final SnapshotSchedule schedule;
     private final NodeLog log;
-    private final Lifecycle lifecycle;
-    private final Lazy<StateRebuild> rebuild;
 
     private boolean hasFetched;
+    private long fetchedFor;
+    private @Nullable Doubt fetchedBecause;
 
     /** Whether the last fetch has succeeded, or is under way. */
     private boolean hasSource;
@@ -94,9 +101,7 @@ final class ReplayGuard {
             Peers peers,
             Durability durability,
             SnapshotSchedule schedule,
-            NodeLog log,
-            Lifecycle lifecycle,
-            Lazy<StateRebuild> rebuild) {
+            NodeLog log) {
         this.settings = settings;
         this.shapes = shapes;
         this.own = shapes.declaration();
@@ -106,8 +111,6 @@ final class ReplayGuard {
         this.peers = peers;
         this.durability = durability;
         this.schedule = schedule;
-        this.lifecycle = lifecycle;
-        this.rebuild = rebuild;
         this.log = log;
     }
 
@@ -117,13 +120,18 @@ final class ReplayGuard {
     }
 
     /**
-     * How many of the next entries may be applied now. If none, applying is paused until a snapshot has replaced them.
+     * Decides on the next entries. After a {@link Fetch} without success, it is asked for the same entries again.
      *
      * @param levels those in force at the first entry
      */
-    int admit(List<LogEntry> entries, Levels levels) {
+    Decision admit(List<LogEntry> entries, Levels levels) {
+        Doubt unresolved = fetchedBecause;
+        fetchedBecause = null;
+        if (unresolved != null && entries.get(0).index() == fetchedFor) {
+            return withoutSource(entries.get(0), unresolved);
+        }
         if (!shapes.areKnown()) {
-            return entries.size();
+            return new Apply(entries.size());
         }
         Configuration applied = state.configuration();
         if (rollout.isJoining() && applied != null) {
@@ -133,7 +141,7 @@ final class ReplayGuard {
         // A new member's first entries may precede the level, of which it has not heard yet.
         int features = isJoining ? settings.levels().features() : peers.features();
         if (features < Levels.SHAPES) {
-            return entries.size();
+            return new Apply(entries.size());
         }
         compareWith(state.declarations().inForce());
         if (checkedChanges != state.versionChanges()) {
@@ -143,14 +151,14 @@ final class ReplayGuard {
         for (int i = 0; i < entries.size(); i++) {
             LogEntry entry = entries.get(i);
             if (Declarations.dependOn(entry)) {
-                return i + 1;
+                return new Apply(i + 1);
             }
             Doubt doubt = areShapesEqual && !isJoining ? null : doubt(entry, levels, isJoining);
-            if (doubt != null && (i > 0 || fetches(entry, doubt))) {
-                return i;
+            if (doubt != null) {
+                return i > 0 ? new Apply(i) : fetch(entry, doubt);
             }
         }
-        return entries.size();
+        return new Apply(entries.size());
     }
 
     /** The shapes to which the state must keep at the next entries; null if no other version has to agree with it. */
@@ -178,7 +186,7 @@ final class ReplayGuard {
 
     private @Nullable Doubt doubt(LogEntry entry, Levels levels, boolean isJoining) {
         Bytes logged = commandIn(entry);
-        if (logged == null || entry.index() == waivedIndex) {
+        if (logged == null) {
             return null;
         }
         int checkedBy = CommandStamp.checkedBy(logged, levels);
@@ -265,32 +273,31 @@ final class ReplayGuard {
         return durability.isStateOnDisk() || schedule.isEverDue();
     }
 
-    /** Begins to fetch a snapshot, if there is another member. */
-    private boolean fetches(LogEntry entry, Doubt doubt) {
+    private Decision fetch(LogEntry entry, Doubt doubt) {
         hasFetched = true;
         hasSource = true;
         if (peers.members().isEmpty() || durability.keepsWholeLog()) {
-            withoutSource(entry, doubt);
-            return !lifecycle.isRunning();
+            return withoutSource(entry, doubt);
         }
         LOG.info("{} fetches a snapshot instead of applying entry {}: {}", settings, entry.id(), doubt.reason());
         // The other members may have the same objection, and then only the snapshots that they have stored.
         boolean acceptsStored = rollout.isJoining() && state.objectionToSnapshot() != null;
-        rebuild.get().insteadOfReplay(doubt.isFatal(), acceptsStored, () -> withoutSource(entry, doubt));
-        return true;
+        fetchedFor = entry.index();
+        fetchedBecause = doubt;
+        return new Fetch(doubt.isFatal(), acceptsStored);
     }
 
-    private void withoutSource(LogEntry entry, Doubt doubt) {
+    private Decision withoutSource(LogEntry entry, Doubt doubt) {
         hasSource = false;
         if (doubt.isFatal()) {
             String advice = durability.keepsWholeLog()
                     ? "It keeps its whole log, so each version must read all commands. Nothing is lost"
                     : "No other member has given it a later snapshot. Nothing is lost: start it beside a running"
                             + " member, or start the previous version and take a snapshot";
-            lifecycle.fail(new InvalidRequestException(settings + " does not apply entry " + entry.id()
-                    + ", because this version may give it another effect: " + doubt.reason() + ". " + advice));
-        } else {
-            waivedIndex = entry.index();
+            return new Stop(settings + " does not apply entry " + entry.id()
+                    + ", because this version may give it another effect: " + doubt.reason() + ". " + advice);
         }
+        waivedIndex = entry.index();
+        return new Apply(1);
     }
 }

@@ -18,7 +18,9 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.snapshot.SourcePreference;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.ReplicaCondition;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -62,7 +64,7 @@ public final class StateRebuild {
     private static final int MAX_WAITING = 1_000;
 
     private final NodeSettings settings;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final Applier applier;
     private final SnapshotSender sender;
     private final SnapshotReceiver receiver;
@@ -70,6 +72,7 @@ public final class StateRebuild {
     private final Availability availability;
     private final Inbox inbox;
     private final Lifecycle lifecycle;
+    private final SourcePreference preference;
     private final EventLoop apply;
     private final long electionTimeout;
 
@@ -84,7 +87,7 @@ public final class StateRebuild {
     @Inject
     StateRebuild(
             NodeSettings settings,
-            StateTrust trust,
+            ConditionTracker condition,
             Applier applier,
             SnapshotSender sender,
             SnapshotReceiver receiver,
@@ -92,9 +95,10 @@ public final class StateRebuild {
             Availability availability,
             Inbox inbox,
             Lifecycle lifecycle,
+            SourcePreference preference,
             NodeLoops loops) {
         this.settings = settings;
-        this.trust = trust;
+        this.condition = condition;
         this.applier = applier;
         this.sender = sender;
         this.receiver = receiver;
@@ -102,6 +106,7 @@ public final class StateRebuild {
         this.availability = availability;
         this.inbox = inbox;
         this.lifecycle = lifecycle;
+        this.preference = preference;
         this.apply = loops.apply();
         this.electionTimeout = settings.config().electionTimeout().toNanos();
     }
@@ -115,8 +120,9 @@ public final class StateRebuild {
         if (source != null && !peers.members().contains(source)) {
             throw new InvalidRequestException("the source must be one of the other members, " + peers.members());
         }
-        boolean isMarked = trust.isOutvoted() || !trust.majority().isEmpty(); // a damaged mark names no majority
-        if (!isUnderWay && source == null && !isMarked && trust.damage() == null) {
+        boolean isMarked =
+                condition.now().isOutvoted() || !condition.now().majority().isEmpty();
+        if (!isUnderWay && source == null && !isMarked && condition.now().damage() == null) {
             throw new InvalidRequestException("no majority is known that has outvoted " + settings + ". To replace its"
                     + " state anyway, name a member whose state is right (--from)");
         }
@@ -126,29 +132,26 @@ public final class StateRebuild {
 
     /** Begins a rebuild if the state is damaged. From any thread. */
     public void mendDamage() {
-        if (trust.damage() != null
+        if (condition.now().damage() != null
                 && apply.nanoTime() >= nextMending
                 && !peers.members().isEmpty()) {
             begin(null);
         }
     }
 
-    /**
-     * Pauses applying, and fetches a snapshot of all committed entries. On the apply loop.
-     *
-     * @param acceptsStored whether any snapshot that is ahead of the state will do
-     * @param withoutSource runs if that fails, before applying goes on
-     */
-    synchronized void insteadOfReplay(boolean isRequired, boolean acceptsStored, Runnable withoutSource) {
-        applier.pause(true);
+    /** Called before the first entry is applied. */
+    public void start() {
+        applier.onFetch(this::insteadOfReplay);
+    }
+
+    private synchronized void insteadOfReplay(ReplayGuard.Fetch fetch) {
         if (!isUnderWay) {
             isUnderWay = true;
             namedSource = null;
-            trust.skipping();
             inbox.offer(new Input.HostChanged(settings.self()));
             attempt =
-                    new Attempt(suitableSources(), isRequired ? MAX_SILENT_TIMEOUTS : OPTIONAL_TIMEOUTS, withoutSource);
-            attempt.acceptsStored = acceptsStored;
+                    new Attempt(suitableSources(), fetch.isRequired() ? MAX_SILENT_TIMEOUTS : OPTIONAL_TIMEOUTS, true);
+            attempt.acceptsStored = fetch.acceptsStored();
             attempt.ask();
         }
     }
@@ -158,9 +161,9 @@ public final class StateRebuild {
             isUnderWay = true;
             namedSource = source;
             execute(() -> {
-                trust.rebuilding(true);
+                condition.rebuildBegins();
                 inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
-                attempt = new Attempt(source == null ? suitableSources() : List.of(source), MAX_SILENT_TIMEOUTS, null);
+                attempt = new Attempt(source == null ? suitableSources() : List.of(source), MAX_SILENT_TIMEOUTS, false);
                 attempt.ask();
             });
         }
@@ -168,7 +171,7 @@ public final class StateRebuild {
 
     private List<NodeId> suitableSources() {
         List<NodeId> majority =
-                trust.majority().stream().filter(peers::isMember).toList();
+                condition.now().majority().stream().filter(peers::isMember).toList();
         return majority.isEmpty() ? peers.members() : majority;
     }
 
@@ -181,7 +184,9 @@ public final class StateRebuild {
 
     /** Takes the request of another member. From any thread. */
     public void onRequest(NodeId from, Message.RequestState request) {
-        if (!trust.isBeyondDoubt() || applier.lastApplied() < Math.max(1, request.minIndex())) {
+        if (!condition.now().canSnapshot()
+                || applier.lastApplied() < Math.max(1, request.minIndex())
+                || !preference.grantsRequest()) {
             return;
         }
         if (request.minIndex() == 0) {
@@ -221,14 +226,14 @@ public final class StateRebuild {
         private boolean isReceived;
         private boolean acceptsStored;
 
-        /** Null if the state is to be replaced, and not only continued. */
-        private final @Nullable Runnable withoutSource;
+        /** Whether the state is right, and the snapshot only replaces entries that are not applied yet. */
+        private final boolean skipsEntries;
 
         private int silentTimeouts;
 
-        Attempt(List<NodeId> sources, int silentTimeouts, @Nullable Runnable withoutSource) {
+        Attempt(List<NodeId> sources, int silentTimeouts, boolean skipsEntries) {
             this.silentTimeouts = silentTimeouts;
-            this.withoutSource = withoutSource;
+            this.skipsEntries = skipsEntries;
             this.asked = sources;
             this.sources = new ArrayList<>(sources);
         }
@@ -244,7 +249,7 @@ public final class StateRebuild {
             }
             if (sources.isEmpty()) {
                 giveUp(new UnreachableException(settings + " keeps its state: it got no snapshot from the members "
-                        + asked + ". One of them must run RaftKit 0.4.0 or later, be healthy and not differ itself"));
+                        + asked + ". One of them must run RaftKit 0.4.0 or later, be healthy and not be outvoted"));
                 return;
             }
             if (source == null) {
@@ -256,7 +261,7 @@ public final class StateRebuild {
         }
 
         void offered(NodeId from, @Nullable Snapshot snapshot) {
-            boolean isHandingOver = withoutSource == null
+            boolean isHandingOver = !skipsEntries
                     && availability.isLeader()
                     && apply.nanoTime() - begunAt < HANDOVER_TIMEOUTS * electionTimeout;
             if (!isAsking || isHandingOver || !sources.contains(from)) {
@@ -265,9 +270,9 @@ public final class StateRebuild {
             if (source == null) {
                 LOG.info("{} rebuilds its state from {}", settings, from);
                 source = from;
-                applier.pause(true);
+                condition.change(ReplicaCondition::fetching);
                 long wanted = acceptsStored ? applier.lastApplied() + 1 : applier.commitIndex();
-                minIndex = Math.max(withoutSource == null ? 1 : wanted, applier.newestOwnIndex());
+                minIndex = Math.max(skipsEntries ? wanted : 1, applier.newestOwnIndex());
                 chosenAt = apply.nanoTime();
                 progressed();
             } else if (from.equals(source)) {
@@ -323,11 +328,10 @@ public final class StateRebuild {
         }
 
         private void fail(RaftException reason) {
-            if (withoutSource == null) {
+            if (!skipsEntries) {
                 LOG.warn("{}", reason.getMessage());
             } else if (!isReceived) {
                 LOG.info("{}", reason.getMessage());
-                withoutSource.run();
             }
             end(RETRY_TIMEOUTS).forEach(answer -> answer.completeExceptionally(reason));
         }
@@ -335,8 +339,8 @@ public final class StateRebuild {
         /** Returns the requests to answer. */
         private List<CompletableFuture<Long>> end(int timeoutsUntilMending) {
             attempt = null;
-            trust.rebuilding(false);
-            applier.pause(false);
+            condition.rebuildEnds();
+            applier.schedule();
             nextMending = apply.nanoTime() + timeoutsUntilMending * electionTimeout;
             return takeWaiting();
         }

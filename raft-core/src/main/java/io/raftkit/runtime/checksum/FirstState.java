@@ -1,10 +1,8 @@
 package io.raftkit.runtime.checksum;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.model.Levels;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.state.ApplicationState;
-import io.raftkit.runtime.version.Declaration;
 import io.raftkit.runtime.version.OwnShapes;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.StateRows;
@@ -57,9 +55,7 @@ public final class FirstState {
 
     /** Written for this node's own version: only members of one version are compared. */
     private StateDigest ofCaptures(boolean isLater) throws IOException {
-        Declaration own = shapes.declaration();
-        return shapes.scope(new Levels(Levels.NEWEST, own.version()), own)
-                .run(() -> StateDigest.ofCaptures(application.parts(), shapes.hashOfStates(), isLater));
+        return shapes.ownScope().run(() -> StateDigest.ofCaptures(application.parts(), shapes.hashOfStates(), isLater));
     }
 
     /** A comparison must never stop a node. */
@@ -80,7 +76,7 @@ public final class FirstState {
         }
     }
 
-    void forget() {
+    public void forget() {
         digest = Bytes.EMPTY;
     }
 

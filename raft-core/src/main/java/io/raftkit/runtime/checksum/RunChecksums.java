@@ -25,10 +25,10 @@ import java.util.zip.CRC32C;
 @NodeScope
 public final class RunChecksums {
     /** Entries in a run. */
-    static final int RUN = 256;
+    public static final int RUN = 256;
 
     /** The checksum of entries that this node has not applied, or has forgotten. No real one has this value. */
-    static final long UNKNOWN = 0;
+    public static final long UNKNOWN = 0;
 
     private static final int KEPT_RUNS = 8192;
 
@@ -55,6 +55,7 @@ public final class RunChecksums {
     private long firstWhole = 1;
 
     private long lastApplied;
+    private long ignoredUpTo;
     private long sum;
 
     @Inject
@@ -75,7 +76,7 @@ public final class RunChecksums {
     }
 
     /** The first entry of the run that contains {@code index}. */
-    static long startOfRun(long index) {
+    public static long startOfRun(long index) {
         return ((index - 1) & -RUN) + 1;
     }
 
@@ -134,7 +135,7 @@ public final class RunChecksums {
     }
 
     /** Forgets all checksums: the state is that after the entry at {@code index}, and was not reached by applying. */
-    void restored(long index) {
+    public void restored(long index) {
         firstWhole = startOfRun(index + RUN);
         lastApplied = index;
         sum = 0;
@@ -142,18 +143,23 @@ public final class RunChecksums {
         entries.clear();
     }
 
-    long lastApplied() {
+    /** Forgets the checksums up to an entry, at which the states were found equal. */
+    public void ignoreUpTo(long index) {
+        ignoredUpTo = index;
+    }
+
+    public long lastApplied() {
         return lastApplied;
     }
 
     /** The first entry of the oldest run whose checksum is known, or will be. */
-    long firstKnown() {
+    public long firstKnown() {
         return Math.max(firstWhole, startOfRun(lastApplied + 1) - (long) keptRuns * RUN);
     }
 
     /** The checksum of the entries from the start of a run up to {@code index}, or {@link #UNKNOWN}. */
-    long at(long index) {
-        if (!isEnabled || index < firstKnown() || index > lastApplied) {
+    public long at(long index) {
+        if (!isEnabled || index < firstKnown() || index <= ignoredUpTo || index > lastApplied) {
             return UNKNOWN;
         }
         if (index % RUN == 0) {

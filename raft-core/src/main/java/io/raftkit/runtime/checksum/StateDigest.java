@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param parts the number of state machines, plus a hash of their declared states' shapes; equal if comparable
  * @param size the number of rows, or of captured bytes
  */
-record StateDigest(Kind kind, int parts, long size, long sum) {
-    private static final int BYTES = 24;
+public record StateDigest(Kind kind, int parts, long size, long sum) {
+    static final int BYTES = 24;
 
     /** The ordinals are stored and sent. */
-    enum Kind {
+    public enum Kind {
         ROWS,
         CAPTURE,
         /** A capture that is compressed or has back references, so that the order changes its bytes. */
@@ -53,16 +53,16 @@ record StateDigest(Kind kind, int parts, long size, long sum) {
     static StateDigest ofCaptures(List<StateMachine> machines, int shapes, boolean isLater) throws IOException {
         ByteSum bytes = new ByteSum();
         for (StateMachine machine : machines) {
-            bytes.start = bytes.size;
+            bytes.beginPart();
             try (StateMachine.Capture capture = machine.capture()) {
                 capture.writeTo(bytes);
             }
         }
-        Kind kind = bytes.isOpaque ? Kind.OPAQUE_CAPTURE : Kind.CAPTURE;
-        return new StateDigest(isLater ? Kind.LATER_CAPTURE : kind, machines.size() + shapes, bytes.size, bytes.sum);
+        StateDigest digest = bytes.digest(machines.size() + shapes);
+        return isLater ? new StateDigest(Kind.LATER_CAPTURE, digest.parts, digest.size, digest.sum) : digest;
     }
 
-    private static final class ByteSum extends OutputStream {
+    static final class ByteSum extends OutputStream {
         /** The first two bytes of Java's serialization, gzip, zlib at its four levels, zip, zstd and LZ4. */
         private static final Set<Integer> OPAQUE =
                 Set.of(0xaced, 0x1f8b, 0x7801, 0x785e, 0x789c, 0x78da, 0x504b, 0x28b5, 0x0422);
@@ -75,6 +75,18 @@ record StateDigest(Kind kind, int parts, long size, long sum) {
         private long sum;
         private int lastTwo;
         private boolean isOpaque;
+
+        void beginPart() {
+            start = size;
+        }
+
+        boolean isPartEmpty() {
+            return start == size;
+        }
+
+        StateDigest digest(int parts) {
+            return new StateDigest(isOpaque ? Kind.OPAQUE_CAPTURE : Kind.CAPTURE, parts, size, sum);
+        }
 
         @Override
         public void write(int value) {
@@ -95,7 +107,7 @@ record StateDigest(Kind kind, int parts, long size, long sum) {
     }
 
     /** False if the two cannot be compared. */
-    boolean differsFrom(StateDigest other) {
+    public boolean differsFrom(StateDigest other) {
         if (parts != other.parts || (kind == Kind.ROWS) != (other.kind == Kind.ROWS)) {
             return false;
         }
@@ -105,17 +117,22 @@ record StateDigest(Kind kind, int parts, long size, long sum) {
         return lacksDataOf(other) || other.lacksDataOf(this);
     }
 
+    /** Whether the two are plain captures of nearly the same length, so that a date could explain their difference. */
+    public boolean isCloseTo(StateDigest other) {
+        return kind == Kind.CAPTURE && other.kind == kind && Math.abs(size - other.size) <= ByteSum.HEADER_BYTES;
+    }
+
     /** A later capture may be empty because the program no longer loads the rows. */
     private boolean lacksDataOf(StateDigest other) {
         return kind != Kind.LATER_CAPTURE && other.size > 2 * size + ByteSum.HEADER_BYTES;
     }
 
-    String amount() {
+    public String amount() {
         return size + (kind == Kind.ROWS ? " rows" : " bytes");
     }
 
     @SuppressWarnings("EnumOrdinal")
-    Bytes encode() {
+    public Bytes encode() {
         byte[] bytes = new byte[BYTES];
         ByteBuffer.wrap(bytes)
                 .putInt(kind.ordinal())
@@ -127,7 +144,7 @@ record StateDigest(Kind kind, int parts, long size, long sum) {
 
     /** Null for no bytes, and for the digest of a later version. */
     @SuppressWarnings("EnumOrdinal")
-    static @Nullable StateDigest decode(Bytes bytes) {
+    public static @Nullable StateDigest decode(Bytes bytes) {
         if (bytes.length() != BYTES || bytes.intAt(0) < 0 || bytes.intAt(0) >= Kind.values().length) {
             return null;
         }

@@ -227,9 +227,8 @@ public final class EventReporter implements RiskSource {
 
     /** Reports the members that one comparison has named. They share a description. */
     public void replicasDiffer(List<ReplicaDifference> differences) {
-        LOG.error(
-                "{}: {}. The state machine is not deterministic, or the members run different code without declaring an"
-                        + " applicationVersion. Fix the cause, then run 'raftkit member rebuild' for the wrong one",
+        LOG.info(
+                "{}: {}. Health and risks report it unless the states turn out to be equal",
                 settings,
                 differences.get(0).description());
         differences.forEach(difference -> callListener(() -> listener.replicaDiffers(difference)));

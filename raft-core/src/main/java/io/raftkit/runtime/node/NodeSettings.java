@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param linger how long a batch of proposals may wait for further ones
  * @param maxLinger how long it may wait while that raises the throughput
  * @param levels the levels that this node supports
- * @param mayBeOutvoted whether a difference from the majority has consequences, or is only reported
+ * @param outvoting the evidence on which a majority outvotes it
  * @param limits its part of the limits of its host
  * @param neverBootstraps whether it begins no cluster with empty stores
  * @param holdsVersion whether a new version of the application waits for an operator
@@ -43,7 +43,7 @@ public record NodeSettings(
         Duration linger,
         Duration maxLinger,
         Levels levels,
-        boolean mayBeOutvoted,
+        Outvoting outvoting,
         NodeLimits limits,
         boolean neverBootstraps,
         boolean holdsVersion,
@@ -85,7 +85,7 @@ public record NodeSettings(
                 linger,
                 maxLinger,
                 levels,
-                true,
+                Outvoting.BY_STATES,
                 NodeLimits.NONE,
                 false,
                 false,
@@ -126,7 +126,7 @@ public record NodeSettings(
                 linger,
                 maxLinger,
                 levels,
-                mayBeOutvoted,
+                outvoting,
                 limits,
                 neverBootstraps,
                 holdsVersion,
@@ -146,7 +146,7 @@ public record NodeSettings(
                 linger,
                 maxLinger,
                 levels,
-                mayBeOutvoted,
+                outvoting,
                 ofHost,
                 neverBootstraps,
                 holdsVersion,

@@ -1,8 +1,8 @@
 package io.raftkit.runtime.request;
 
 import io.raftkit.error.NodeStoppedException;
+import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.RaftException;
-import io.raftkit.error.StorageException;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
@@ -90,7 +90,7 @@ public final class ClientRequests {
      * @param mayUseLease whether the leader may rely on its lease, if the configuration has one
      */
     public CompletableFuture<Bytes> read(Bytes query, boolean mayUseLease) {
-        return submit(Request.QUERY, started -> serving(started).reads().read(query, mayUseLease));
+        return submit(Request.QUERY, started -> upToDate(started).reads().read(query, mayUseLease));
     }
 
     /** Queries a state that has applied {@code index}; the present state if that is 0. */
@@ -100,7 +100,7 @@ public final class ClientRequests {
 
     /** Queries a state that contains every write acknowledged more than {@code stalenessNanos} ago. */
     public CompletableFuture<Bytes> readWithin(long stalenessNanos, Bytes query) {
-        return submit(Request.QUERY, started -> serving(started).reads().readWithin(stalenessNanos, query));
+        return submit(Request.QUERY, started -> upToDate(started).reads().readWithin(stalenessNanos, query));
     }
 
     /** See {@code RaftNode.readIndex}. */
@@ -140,11 +140,11 @@ public final class ClientRequests {
         var unused = submit(started -> started.reads()
                         .read(null, false)
                         .thenCompose(fresh -> {
-                            requireNotOutvoted(started);
+                            started.source().requireSuitableForBackup();
                             return submit(Request.ADMINISTRATION, StartedNode::takeSnapshot);
                         })
                         .thenApply(taken -> {
-                            requireNotOutvoted(started);
+                            started.source().requireSuitableForBackup();
                             return started.snapshotReader()
                                     .openAtLeast(taken)
                                     .from(new SnapshotStream.Origin(
@@ -160,10 +160,12 @@ public final class ClientRequests {
         return answer;
     }
 
-    private static void requireNotOutvoted(StartedNode started) {
-        started.trust().consequences().ifPresent(reason -> {
-            throw new StorageException("make the backup at another server: " + reason);
-        });
+    private StartedNode upToDate(StartedNode started) {
+        if (!started.condition().now().canReadLinearizably()) {
+            throw new NotLeaderException(
+                    "read at another server: " + started.condition().report().orElse("its state has differed"), null);
+        }
+        return serving(started);
     }
 
     /** See {@code RaftNode.rebuildState}. */

@@ -14,6 +14,7 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.request.ReadBatch.Source;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.util.Comparator;
@@ -56,6 +57,7 @@ public final class PendingReads {
     private final EventLoop apply;
     private final ReadQueue queue;
     private final Lifecycle lifecycle;
+    private final ConditionTracker condition;
     private final Availability availability;
     private final BooleanSupplier isOwnThread;
 
@@ -63,9 +65,6 @@ public final class PendingReads {
     private final ReadsByIndex byIndex;
 
     private long lastApplied;
-
-    /** While a snapshot is being restored, the state can neither be read nor be told to be fresh. */
-    private boolean isSuspended;
 
     /** This node's state contains every write acknowledged before this time. Written on the apply loop. */
     private volatile @Nullable ClockReading freshAsOf;
@@ -78,14 +77,16 @@ public final class PendingReads {
             Peers peers,
             ApplicationState application,
             Lifecycle lifecycle,
+            ConditionTracker condition,
             Availability availability) {
         this.settings = settings;
         this.inbox = inbox;
         this.peers = peers;
         this.raft = loops.raft();
         this.apply = loops.apply();
-        this.queue = new ReadQueue(settings, loops, application, lifecycle);
+        this.queue = new ReadQueue(settings, loops, application, lifecycle, condition);
         this.lifecycle = lifecycle;
+        this.condition = condition;
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
         this.pending = new PendingRequests<>(settings, loops);
@@ -252,8 +253,8 @@ public final class PendingReads {
     }
 
     private void awaitIndex(RequestId id, long index) {
-        if (isSuspended) {
-            byIndex.add(id, Math.max(index, lastApplied + 1));
+        if (!condition.now().canRead()) {
+            byIndex.add(id, index);
         } else if (index <= lastApplied) {
             answer(id);
         } else {
@@ -265,15 +266,8 @@ public final class PendingReads {
         }
     }
 
-    /** Lets reads wait until {@link #applied}, because a snapshot is being restored. On the apply loop. */
-    public void suspend() {
-        isSuspended = true;
-        queue.suspend();
-    }
-
     /** Answers the reads that waited until {@code index} was applied. On the apply loop. */
     public void applied(long index) {
-        isSuspended = false;
         lastApplied = index;
         queue.applied(index);
         byIndex.reached(index, this::answer);

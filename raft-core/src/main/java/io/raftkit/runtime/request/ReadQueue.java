@@ -8,6 +8,7 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
@@ -40,6 +41,7 @@ public final class ReadQueue implements RiskSource {
     private final StateMachine machine;
     private final Names names;
     private final Lifecycle lifecycle;
+    private final ConditionTracker condition;
     private final Backlog backlog;
     private final QueryPool pool;
     private final Deque<ReadBatch> batches = new ArrayDeque<>(2);
@@ -57,7 +59,6 @@ public final class ReadQueue implements RiskSource {
     private int position;
 
     private long lastApplied;
-    private boolean isSuspended;
 
     /** Whether a turn has ended, and the next one is scheduled. */
     private boolean isYielding;
@@ -69,12 +70,18 @@ public final class ReadQueue implements RiskSource {
     private long nanosInTurn;
     private int readsInTurn;
 
-    ReadQueue(NodeSettings settings, NodeLoops loops, ApplicationState application, Lifecycle lifecycle) {
+    ReadQueue(
+            NodeSettings settings,
+            NodeLoops loops,
+            ApplicationState application,
+            Lifecycle lifecycle,
+            ConditionTracker condition) {
         this.settings = settings;
         this.apply = loops.apply();
         this.machine = application.machine();
         this.names = application.names();
         this.lifecycle = lifecycle;
+        this.condition = condition;
         this.backlog = Backlog.ofQueries(settings.config().requestTimeout());
         this.pool = new QueryPool(settings, loops, lifecycle, this::noteProgress);
     }
@@ -105,18 +112,13 @@ public final class ReadQueue implements RiskSource {
         serve();
     }
 
-    void suspend() {
-        isSuspended = true;
-    }
-
     void applied(long index) {
         lastApplied = index;
-        isSuspended = false;
         serve();
     }
 
     private void serve() {
-        if (isYielding || isSuspended) {
+        if (isYielding || !condition.now().canRead()) {
             return;
         }
         while (!batches.isEmpty() && nanosInTurn < TURN_NANOS) {

@@ -7,8 +7,9 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.session.EventFeed;
 import io.raftkit.runtime.snapshot.SnapshotReader;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
+import io.raftkit.runtime.snapshot.SourcePreference;
 import io.raftkit.runtime.snapshot.StateSpace;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.version.Rollout;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,9 @@ public interface StartedNode {
 
     SnapshotReader snapshotReader();
 
-    StateTrust trust();
+    ConditionTracker condition();
+
+    SourcePreference source();
 
     Rollout rollout();
 

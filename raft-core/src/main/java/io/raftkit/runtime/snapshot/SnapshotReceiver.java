@@ -17,6 +17,7 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SnapshotStore;
 import jakarta.inject.Inject;
@@ -52,6 +53,7 @@ public final class SnapshotReceiver {
     private final Peers peers;
     private final Inbox inbox;
     private final Lifecycle lifecycle;
+    private final ConditionTracker condition;
     private final EventReporter reporter;
     private final Permit permit;
 
@@ -98,11 +100,13 @@ public final class SnapshotReceiver {
             Peers peers,
             Inbox inbox,
             Lifecycle lifecycle,
+            ConditionTracker condition,
             EventReporter reporter) {
         this.incarnation = log.incarnation();
         this.store = store;
         this.bulk = loops.bulk();
         this.lifecycle = lifecycle;
+        this.condition = condition;
         this.reporter = reporter;
         this.settings = settings;
         this.peers = peers;
@@ -288,6 +292,7 @@ public final class SnapshotReceiver {
     }
 
     private void commit(Download complete) throws IOException {
+        condition.copying(complete.snapshot());
         complete.commit();
         download = null;
         permit.release();

@@ -15,7 +15,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.state.ApplicationState;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SnapshotStore;
 import jakarta.inject.Inject;
@@ -89,8 +89,9 @@ public final class SnapshotSender {
     private final EventLoop bulk;
     private final NodeSettings settings;
     private final Peers peers;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final Lifecycle lifecycle;
+    private final SourcePreference preference;
     private final EventReporter reporter;
     private final RateLimiter limiter;
     private final long electionTimeout;
@@ -110,16 +111,18 @@ public final class SnapshotSender {
             NodeLoops loops,
             NodeSettings settings,
             Peers peers,
-            StateTrust trust,
+            ConditionTracker condition,
             Lifecycle lifecycle,
+            SourcePreference preference,
             EventReporter reporter) {
         this.store = store;
         this.isStateOnDisk = application.isOnDisk();
         this.bulk = loops.bulk();
         this.settings = settings;
         this.peers = peers;
-        this.trust = trust;
+        this.condition = condition;
         this.lifecycle = lifecycle;
+        this.preference = preference;
         this.reporter = reporter;
         this.limiter = new RateLimiter(settings.config().snapshotSendBytesPerSecond());
         this.electionTimeout = settings.config().electionTimeout().toNanos();
@@ -139,17 +142,18 @@ public final class SnapshotSender {
             long silentNanos,
             LongSupplier firstIndex,
             LongFunction<CompletableFuture<Snapshot>> take) {
-        if (trust.isOutvoted()) {
-            if (silentNanos < electionTimeout) {
-                trust.deniedTo(effect.to());
-            }
+        if (silentNanos < electionTimeout && !preference.grantsRequest()) {
+            condition.deniedTo(effect.to());
+            return;
+        }
+        if (silentNanos >= electionTimeout && !condition.now().majority().isEmpty()) {
             return;
         }
         onBulkLoop(() -> {
             long first = firstIndex.getAsLong(); // before latest(): the log is compacted only after a newer snapshot
             Optional<Snapshot> latest;
             try {
-                latest = store.latest().filter(trust::mayGive);
+                latest = store.latest().filter(condition::mayGive);
             } catch (IOException | RuntimeException e) {
                 LOG.warn("{} cannot read the snapshot to offer to {}, and will try again", settings, effect.to(), e);
                 reporter.snapshotFailed(SnapshotProgress.Activity.SENDING, e);
@@ -175,7 +179,7 @@ public final class SnapshotSender {
         onBulkLoop(() -> {
             try {
                 Snapshot latest = store.latest()
-                        .filter(trust::mayGive)
+                        .filter(condition::mayGive)
                         .filter(found -> found.index() >= minIndex)
                         .orElse(null);
                 if (latest == null) {
@@ -288,7 +292,7 @@ public final class SnapshotSender {
 
     /** Sends a piece of a snapshot to another node, or with a length of 0, answers whether this node has it. */
     public void onRequest(NodeId from, Message.FetchSnapshot request) {
-        if (!trust.isOutvoted()) {
+        if (condition.now().canSendSnapshot()) {
             recordActivity();
             onBulkLoop(() -> serve(from, request));
         }
@@ -321,7 +325,7 @@ public final class SnapshotSender {
 
     private Optional<Snapshot> find(SnapshotId id) throws IOException {
         return store.list().stream()
-                .filter(trust::mayGive)
+                .filter(condition::mayGive)
                 .filter(snapshot -> snapshot.id().equals(id))
                 .findFirst();
     }

@@ -17,8 +17,8 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.state.Durability;
-import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SnapshotPolicy;
 import io.raftkit.spi.StateMachine;
@@ -26,6 +26,7 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -58,7 +59,7 @@ public final class SnapshotTaker {
     private final NodeLoops loops;
     private final NodeSettings settings;
     private final Inbox inbox;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final Lifecycle lifecycle;
     private final EventReporter reporter;
     private final TrailingLog trailing;
@@ -91,8 +92,8 @@ public final class SnapshotTaker {
     private boolean hasFailed;
     private boolean isCheckScheduled;
 
-    /** Whether the state is being replaced by a snapshot's: it is neither old nor new, and must not be captured. */
-    private boolean isReplacing;
+    /** Whether the {@link StateHasher} has a capture open. A state machine need not support two at a time. */
+    private boolean isReserved;
 
     private @Nullable Snapshot last;
 
@@ -108,7 +109,7 @@ public final class SnapshotTaker {
             NodeLoops loops,
             NodeSettings settings,
             Inbox inbox,
-            StateTrust trust,
+            ConditionTracker condition,
             Lifecycle lifecycle,
             EventReporter reporter) {
         this.writer = writer;
@@ -121,7 +122,7 @@ public final class SnapshotTaker {
         this.loops = loops;
         this.settings = settings;
         this.inbox = inbox;
-        this.trust = trust;
+        this.condition = condition;
         this.lifecycle = lifecycle;
         this.reporter = reporter;
         this.trailing = new TrailingLog(settings.config().trailingBytes());
@@ -148,7 +149,7 @@ public final class SnapshotTaker {
 
     private void takeIfDue(Supplier<SnapshotMetadata> metadata) {
         try {
-            if (!isWriting && isDue(metadata)) {
+            if (!hasOpenCapture() && isDue(metadata)) {
                 restartCounting();
                 committer.afterCommit(() -> tryToBegin(metadata, trailing.beginsAfter()));
                 schedule.followed();
@@ -180,7 +181,7 @@ public final class SnapshotTaker {
             isCheckScheduled = true;
             loops.apply().schedule(settings.config().electionTimeout().toNanos(), lifecycle.guard(() -> {
                 isCheckScheduled = false;
-                if (entries > 0 && !isReplacing) {
+                if (entries > 0 && condition.now().canRead()) {
                     takeIfDue(metadata);
                 }
             }));
@@ -208,12 +209,12 @@ public final class SnapshotTaker {
     }
 
     private void takeCommitted(Supplier<SnapshotMetadata> metadata, CompletableFuture<Snapshot> answer) {
-        if (isWriting) {
+        if (hasOpenCapture()) {
             next.add(answer);
             return;
         }
-        String objection = isReplacing ? "its state is being replaced" : trust.objectionToSnapshot();
-        if (objection != null) {
+        if (!condition.now().canSnapshot()) {
+            String objection = Objects.requireNonNullElse(condition.now().damage(), "its state is being replaced");
             finish(new Result(null, new IllegalStateException(objection)), List.of(answer));
             return;
         }
@@ -254,7 +255,7 @@ public final class SnapshotTaker {
             inbox.offer(new Input.SnapshotTaken(newest, newest.index()));
             return;
         }
-        if (isWriting || loops.apply().nanoTime() < nextCompaction) {
+        if (hasOpenCapture() || loops.apply().nanoTime() < nextCompaction) {
             return; // the store reports a full disk again and again
         }
         LOG.info("{} takes a snapshot to compact its log, because {}", settings, reason);
@@ -266,12 +267,12 @@ public final class SnapshotTaker {
      * transfer, and waits with a snapshot until the log after the last one is as large as that.
      */
     public void shortenLog(long upTo) {
-        if (isReplacing || state.configuration() == null || durability.keepsWholeLog()) {
+        if (!condition.now().canRead() || state.configuration() == null || durability.keepsWholeLog()) {
             return;
         }
         if (committer.isDurable()) {
             committer.shortenLog(upTo);
-        } else if (!isWriting && !sender.hasActiveTransfers() && !writer.isStoreDamaged()) {
+        } else if (!hasOpenCapture() && !sender.hasActiveTransfers() && !writer.isStoreDamaged()) {
             if (last != null) {
                 inbox.offer(new Input.SnapshotTaken(last, upTo));
             }
@@ -283,7 +284,7 @@ public final class SnapshotTaker {
     }
 
     private void tryToBegin(Supplier<SnapshotMetadata> metadata, long keepAfter) {
-        if (isWriting) {
+        if (hasOpenCapture()) {
             return;
         }
         String loss = state.objectionToSnapshot();
@@ -291,7 +292,7 @@ public final class SnapshotTaker {
             nextCompaction = loops.apply().nanoTime() + COMPACTION_PAUSE_NANOS;
             reporter.snapshotFailed(SnapshotProgress.Activity.TAKING, new StorageException(loss));
         }
-        if (loss != null || trust.objectionToSnapshot() != null) {
+        if (loss != null || !condition.now().canSnapshot()) {
             deferredKeepAfter = -1;
             return;
         }
@@ -318,7 +319,7 @@ public final class SnapshotTaker {
         List<CompletableFuture<Snapshot>> answers = List.copyOf(next);
         next.clear();
         answers.forEach(answer -> takeCommitted(metadata, answer));
-        if (deferredKeepAfter >= 0 && !isReplacing) {
+        if (deferredKeepAfter >= 0) {
             tryToBegin(metadata, Math.max(deferredKeepAfter, trailing.beginsAfter()));
         }
         if (!isWriting && deferredKeepAfter < 0 && next.isEmpty()) {
@@ -367,7 +368,9 @@ public final class SnapshotTaker {
             loops.apply().execute(lifecycle.guard(() -> {
                 written(result, answers);
                 takeNext(metadata);
-                if (entries > 0 && result.taken() != null && !isReplacing) { // no further entry may come to trigger it
+                if (entries > 0
+                        && result.taken() != null
+                        && condition.now().canRead()) { // no further entry may come to trigger it
                     takeIfDue(metadata);
                 }
             }));
@@ -428,17 +431,32 @@ public final class SnapshotTaker {
         return isWriting;
     }
 
-    /** The state is being replaced, until {@link #restored}. */
-    public void restoring() {
-        isReplacing = true;
-        deferredKeepAfter = -1;
+    private boolean hasOpenCapture() {
+        return isWriting || isReserved;
+    }
+
+    /** Postpones snapshots until {@link #release}. Returns false if a capture is open. */
+    boolean reserve() {
+        if (hasOpenCapture()) {
+            return false;
+        }
+        isReserved = true;
+        return true;
+    }
+
+    void release() {
+        isReserved = false;
+        onPermit(committer::describeState);
+        if (entries > 0 && condition.now().canRead()) {
+            takeIfDue(committer::describeState);
+        }
     }
 
     /** Continues after this snapshot, from which the state machine was restored. */
     public void restored(Snapshot snapshot) {
         last = snapshot;
         schedule.restored();
-        isReplacing = false;
+        deferredKeepAfter = -1;
         trailing.clear();
         restartCounting();
     }

@@ -12,7 +12,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.state.ApplicationState;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
@@ -59,7 +59,7 @@ public final class StateCommitter {
     private final NodeLoops loops;
     private final NodeSettings settings;
     private final Inbox inbox;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
     private final Lifecycle lifecycle;
     private final DiskPolicy diskPolicy;
     private final StateSpace space;
@@ -81,7 +81,6 @@ public final class StateCommitter {
     private long lastApplied;
     private boolean isDue;
     private boolean isCommitting;
-    private boolean isReplacing;
     private boolean isTimerSet;
     private boolean isRetrySet;
     private boolean isDiskShort;
@@ -113,7 +112,7 @@ public final class StateCommitter {
             NodeLoops loops,
             NodeSettings settings,
             Inbox inbox,
-            StateTrust trust,
+            ConditionTracker condition,
             Lifecycle lifecycle,
             DiskPolicy diskPolicy,
             StateSpace space) {
@@ -123,7 +122,7 @@ public final class StateCommitter {
         this.loops = loops;
         this.settings = settings;
         this.inbox = inbox;
-        this.trust = trust;
+        this.condition = condition;
         this.lifecycle = lifecycle;
         this.diskPolicy = diskPolicy;
         this.space = space;
@@ -229,16 +228,10 @@ public final class StateCommitter {
         }
     }
 
-    /** The state is being replaced, and cannot be committed until {@link #restored}. */
-    public void restoring() {
-        isReplacing = true;
-        isWaitingForLog = false;
-        isWaitingForSpace = false;
-    }
-
     /** Continues after a state that is committed: a snapshot was restored, or the node has started. */
     public void restored(Snapshot snapshot) {
-        isReplacing = false;
+        isWaitingForLog = false;
+        isWaitingForSpace = false;
         diskPolicy.stateCommitted();
         lastApplied = snapshot.index();
         committed = snapshot;
@@ -308,7 +301,7 @@ public final class StateCommitter {
 
     /** A snapshot and the log after it may then be the only intact copy. Only the log's store can have it shortened. */
     private boolean isDamaged() {
-        return trust.damage() != null;
+        return condition.now().damage() != null;
     }
 
     private long snapshotNanos() {
@@ -321,7 +314,7 @@ public final class StateCommitter {
     }
 
     private void commitIfPossible() {
-        if (machine == null || !isDue || isCommitting || isReplacing || trust.isUnusable()) {
+        if (machine == null || !isDue || isCommitting || !condition.now().canCommit()) {
             return;
         }
         isWaitingForLog = true; // before durableIndex is read: see logIsDurableTo
@@ -340,7 +333,7 @@ public final class StateCommitter {
         try {
             commit = durable.commit(state.position(of, trailing.encode()));
         } catch (DamagedStateException e) {
-            trust.surviveOrThrow(e, of.configuration());
+            condition.surviveOrThrow(e, of.configuration());
             return;
         }
         isCommitting = true;
@@ -369,7 +362,7 @@ public final class StateCommitter {
             diskPolicy.stateCommitted();
             return true;
         } catch (DamagedStateException e) {
-            trust.surviveOrThrow(e, of.configuration());
+            condition.surviveOrThrow(e, of.configuration());
             diskPolicy.stateNotCommitted(new IOException(e.getMessage(), e));
             return false;
         } catch (IOException e) {

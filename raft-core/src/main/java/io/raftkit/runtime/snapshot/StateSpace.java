@@ -4,7 +4,7 @@ import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.DiskPolicy;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.SnapshotStore;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -23,7 +23,7 @@ public final class StateSpace {
     private final SnapshotStore snapshots;
     private final SnapshotSender sender;
     private final NodeSettings settings;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
 
     /** The user has set a policy, and so wants snapshots for their own sake. */
     private final boolean keepsSnapshots;
@@ -38,8 +38,8 @@ public final class StateSpace {
             SnapshotSender sender,
             SnapshotSchedule schedule,
             NodeSettings settings,
-            StateTrust trust) {
-        this.trust = trust;
+            ConditionTracker condition) {
+        this.condition = condition;
         this.disk = disk;
         this.snapshots = snapshots;
         this.sender = sender;
@@ -66,7 +66,7 @@ public final class StateSpace {
     void deleteSnapshotsBefore(long index) {
         if (index > 0 && !keepsSnapshots && !sender.isSnapshotWanted()) {
             try {
-                long wanted = Math.max(requestedIndex, trust.startIndex()); // one from before the start may be, too
+                long wanted = Math.max(requestedIndex, condition.startIndex()); // one from before the start may be, too
                 if (snapshots.latest().filter(latest -> latest.index() > wanted).isPresent()) {
                     snapshots.deleteBefore(index);
                 }

@@ -4,7 +4,9 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.runtime.state.Divergence.Verdict;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,24 +14,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The mark of a replica that a majority of the voters has outvoted, as the note of its snapshot store. It stays after
- * the state was replaced, because the store may still have a snapshot of the wrong one.
+ * The note of a snapshot store. It stays after the state was replaced, because the store may still have a snapshot of
+ * the wrong state. Release 0.4.0 can read it, and takes the fields in brackets for a part of the description.
  *
- * @param isDecided false while the replica is only named, and no majority has confirmed that
- * @param majority the voters that agreed
- * @param replacedAt the last entry of the snapshot that has replaced the state; 0 if none has
+ * @param replacedAt the divergence concerns only snapshots before this entry; 0 if it concerns the present state
+ * @param copiedAt the last entry of the latest snapshot from another member; 0 if none is known
  */
-public record Outvoted(ReplicaDifference difference, boolean isDecided, List<NodeId> majority, long replacedAt) {
-
+public record Outvoted(Divergence divergence, long replacedAt, long copiedAt) {
     /** The note of a store whose snapshots were moved to another one. */
     public static final Bytes MOVED = Bytes.utf8("moved to another store\n");
 
-    private static final Pattern NOTE =
-            Pattern.compile("(?:outvoted|named) in entries (\\d+) to (\\d+) by (.*)\n(?:replaced at (\\d+)\n)?(.*)\n");
+    private static final Pattern NOTE = Pattern.compile(
+            "(?:outvoted|named) in entries (?<first>\\d+) to (?<last>\\d+) by (?<majority>.*)\n"
+                    + "(?:replaced at (?<replaced>\\d+)\n)?"
+                    + "(?<description>.*?)(?:\\. (?<evidence>.*?))?(?: \\[(?<verdict>\\w+), copied at (?<copied>\\d+)])?\n");
 
-    /** The mark that applies to the state or snapshot up to {@code index}. A damaged note counts as a mark. */
+    /** The marker that outvotes the state or snapshot up to {@code index}. A corrupt note counts as one. */
     public static Optional<Outvoted> of(NodeId node, Bytes note, long index) {
-        return in(node, note).filter(mark -> mark.isDecided && mark.appliesTo(index));
+        return in(node, note).filter(marker -> marker.divergence.isOutvoted() && marker.appliesTo(index));
     }
 
     static Optional<Outvoted> in(NodeId node, Bytes note) {
@@ -40,6 +42,24 @@ public record Outvoted(ReplicaDifference difference, boolean isDecided, List<Nod
         return note.isEmpty() ? Optional.empty() : Optional.of(decode(node, note));
     }
 
+    /** The note of a replica that agrees with the others. It bars the snapshots before {@code replacedAt}, if any. */
+    static Outvoted ofAgreeing(NodeId node, long replacedAt, long copiedAt) {
+        long barredBefore = Math.max(1, replacedAt);
+        String text = node
+                + (barredBefore == 1
+                        ? " does not differ"
+                        : " had this state before it was replaced at entry " + replacedAt);
+        Verdict verdict = barredBefore == 1 ? Verdict.UNDECIDED : Verdict.OUTVOTED;
+        return new Outvoted(
+                new Divergence(new ReplicaDifference(node, 1, barredBefore, text), verdict, List.of(), ""),
+                barredBefore,
+                copiedAt);
+    }
+
+    public ReplicaDifference difference() {
+        return divergence.difference();
+    }
+
     boolean appliesTo(long index) {
         return replacedAt == 0 || (index > 0 && index < replacedAt);
     }
@@ -48,27 +68,36 @@ public record Outvoted(ReplicaDifference difference, boolean isDecided, List<Nod
         Matcher parts = NOTE.matcher(note.toUtf8());
         try {
             if (parts.matches()) {
-                return new Outvoted(
+                String byFirstWord =
+                        (parts.group().startsWith("outvoted") ? Verdict.OUTVOTED : Verdict.SUSPECTED).name();
+                Divergence divergence = new Divergence(
                         new ReplicaDifference(
-                                node, Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)), parts.group(5)),
-                        parts.group().startsWith("outvoted"),
-                        Stream.of(parts.group(3).split(" "))
+                                node, number(parts, "first"), number(parts, "last"), parts.group("description")),
+                        Verdict.valueOf(Objects.requireNonNullElse(parts.group("verdict"), byFirstWord)),
+                        Stream.of(parts.group("majority").split(" "))
                                 .filter(id -> !id.isEmpty())
                                 .map(NodeId::of)
                                 .toList(),
-                        parts.group(4) == null ? 0 : Long.parseLong(parts.group(4)));
+                        Objects.requireNonNullElse(parts.group("evidence"), ""));
+                return new Outvoted(divergence, number(parts, "replaced"), number(parts, "copied"));
             }
         } catch (IllegalArgumentException e) {
-            // A number or an id is damaged.
+            // A number, an id or the verdict is corrupt.
         }
-        String description = node + " has differed from other members, and its note on that is damaged";
-        return new Outvoted(new ReplicaDifference(node, 1, 1, description), true, List.of(), 0);
+        String description = node + " may have differed from other members, but its note on that is damaged";
+        return new Outvoted(
+                new Divergence(new ReplicaDifference(node, 1, 1, description), Verdict.OUTVOTED, List.of(), ""), 0, 0);
+    }
+
+    private static long number(Matcher parts, String group) {
+        return Long.parseLong(Objects.requireNonNullElse(parts.group(group), "0"));
     }
 
     Bytes encode() {
-        return Bytes.utf8((isDecided ? "outvoted" : "named") + " in entries " + difference.firstIndex() + " to "
-                + difference.lastIndex() + " by "
-                + majority.stream().map(NodeId::value).collect(Collectors.joining(" ")) + "\n"
-                + (replacedAt == 0 ? "" : "replaced at " + replacedAt + "\n") + difference.description() + "\n");
+        return Bytes.utf8((divergence.isOutvoted() ? "outvoted" : "named") + " in entries "
+                + difference().firstIndex() + " to " + difference().lastIndex() + " by "
+                + divergence.majority().stream().map(NodeId::value).collect(Collectors.joining(" ")) + "\n"
+                + (replacedAt == 0 ? "" : "replaced at " + replacedAt + "\n")
+                + divergence.describe() + " [" + divergence.verdict() + ", copied at " + copiedAt + "]\n");
     }
 }

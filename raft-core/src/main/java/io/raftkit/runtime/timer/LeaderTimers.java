@@ -13,6 +13,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ public final class LeaderTimers {
     private final NodeLoops loops;
     private final Lifecycle lifecycle;
     private final EventReporter reporter;
+    private final ConditionTracker condition;
 
     /** One for each state machine. They take turns, so that one that is stuck or busy delays no other. */
     private final List<TimerLane> lanes = new ArrayList<>();
@@ -54,7 +56,6 @@ public final class LeaderTimers {
     private volatile long leadingTerm;
 
     private long readyTerm;
-    private boolean isSuspended;
     private boolean isInFlight;
     private long pausedUntil = Long.MIN_VALUE;
     private volatile boolean hasHadTimers;
@@ -66,7 +67,9 @@ public final class LeaderTimers {
             ApplicationState application,
             NodeSettings settings,
             NodeLoops loops,
-            EarlyParts early) {
+            EarlyParts early,
+            ConditionTracker condition) {
+        this.condition = condition;
         this.core = core;
         this.requests = requests;
         this.loops = loops;
@@ -103,14 +106,8 @@ public final class LeaderTimers {
                 loops.raft()::execute);
     }
 
-    /** The state must not be asked until the next call of {@link #applied}. */
-    public void suspend() {
-        isSuspended = true;
-    }
-
     /** The state has changed, and its last entry is of this term. */
     public void applied(long term) {
-        isSuspended = false;
         if (term != leadingTerm) {
             return;
         }
@@ -155,7 +152,7 @@ public final class LeaderTimers {
     }
 
     private void check(long timeOfLog, long readAt) {
-        if (readyTerm != leadingTerm || isSuspended || isInFlight) {
+        if (readyTerm != leadingTerm || !condition.now().canRead() || isInFlight) {
             return;
         }
         if (readAt < pausedUntil) {

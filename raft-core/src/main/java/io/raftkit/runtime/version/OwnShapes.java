@@ -137,6 +137,14 @@ public final class OwnShapes {
                 .toList();
     }
 
+    /** The declared states, in the order of their state machines. */
+    public List<DescribedState> declaredStates() {
+        return layers.stream()
+                .flatMap(layer -> layer.types().stateType().stream())
+                .map(DescribedState.class::cast)
+                .toList();
+    }
+
     /** A hash of the shapes of the declared states; 0 if there are none. */
     public int hashOfStates() {
         CRC32C hash = new CRC32C();
@@ -222,6 +230,11 @@ public final class OwnShapes {
                                         .flatMap(type -> type.lossAt(arrival.command(), shape))
                                         .stream()))
                 .max(Comparator.comparing(Change::kind));
+    }
+
+    /** The scope of a capture that only this node's version needs to read. */
+    public SnapshotScope ownScope() {
+        return scope(new Levels(Levels.NEWEST, declaration.version()), declaration);
     }
 
     /** The scope of a snapshot at whose last entry these levels and shapes are in force. */

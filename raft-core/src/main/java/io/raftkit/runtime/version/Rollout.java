@@ -13,7 +13,8 @@ import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.ReplicaCondition;
 import io.raftkit.shapes.Change;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
@@ -39,7 +40,7 @@ public final class Rollout {
     private final Declaration own;
     private final EventLoop clock;
     private final Incarnation incarnation;
-    private final StateTrust trust;
+    private final ConditionTracker condition;
 
     private volatile View view = new View(Declarations.NONE, List.of());
     private volatile @Nullable Long caughtUpAt;
@@ -48,13 +49,13 @@ public final class Rollout {
     private volatile boolean hasJoinedLater;
 
     @Inject
-    Rollout(NodeSettings settings, OwnShapes shapes, NodeLoops loops, RecoveredLog log, StateTrust trust) {
+    Rollout(NodeSettings settings, OwnShapes shapes, NodeLoops loops, RecoveredLog log, ConditionTracker condition) {
         this.settings = settings;
         this.shapes = shapes;
         this.own = shapes.declaration();
         this.clock = loops.raft();
         this.incarnation = log.incarnation();
-        this.trust = trust;
+        this.condition = condition;
     }
 
     /** Begins with the declarations and the configuration at the end of the log. */
@@ -135,7 +136,9 @@ public final class Rollout {
         if (levels.features() < Levels.SHAPES) {
             return false;
         }
-        if (!hasCaughtUp() && (hasJoinedLater || (all.inForce() == null && trust.isUnusable()))) {
+        if (!hasCaughtUp()
+                && (hasJoinedLater
+                        || (all.inForce() == null && condition.now().content() == ReplicaCondition.Content.UNUSABLE))) {
             return true;
         }
         return isNewMember

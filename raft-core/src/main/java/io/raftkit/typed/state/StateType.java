@@ -5,6 +5,7 @@ import io.raftkit.shapes.Change;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.Schema;
 import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.spi.StateMachine;
 import io.raftkit.typed.json.StateRules;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,6 +65,12 @@ public final class StateType<S> implements DescribedState {
     @Override
     public S current() {
         return current;
+    }
+
+    @Override
+    public StateMachine.Capture captureExactly() {
+        S state = current;
+        return target -> write(state, target, null);
     }
 
     public void setCurrent(S frozen) {

@@ -7,8 +7,6 @@ import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Counter;
 import io.raftkit.machines.Address;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.NodeId;
-import io.raftkit.model.ReplicaDifference;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
@@ -136,22 +134,6 @@ class RunChecksumsTest {
     @Test
     void theArithmeticNeverChanges() {
         assertThat(of("result", Bytes.utf8("event"))).isEqualTo(0xB2A264B2C566E8E9L);
-    }
-
-    @Test
-    void aVerdictListsFewNamesAndIgnoresUnknownChecksums() {
-        Mismatch mismatch = new Mismatch(300);
-        long[] checksums = {1, 1, 3, 1, 1, 5, 1, 1, UNKNOWN};
-        for (int i = 0; i < checksums.length; i++) {
-            mismatch.add(NodeId.of("n" + (i + 1)), checksums[i]);
-        }
-
-        String description =
-                "n3 and n6 differ from n1, n2, n4, n5 and 2 others in the results or events of entries 257 to 300";
-        assertThat(mismatch.verdict())
-                .containsExactly(
-                        new ReplicaDifference(NodeId.of("n3"), 257, 300, description),
-                        new ReplicaDifference(NodeId.of("n6"), 257, 300, description));
     }
 
     private static StateMachine typed() {

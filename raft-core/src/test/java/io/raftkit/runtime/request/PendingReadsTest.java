@@ -8,6 +8,7 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.VirtualLoop;
 import io.raftkit.memory.MemoryNetwork;
+import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
@@ -21,6 +22,8 @@ import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.ReplicaCondition;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +44,7 @@ class PendingReadsTest {
     private final NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
     private final Lifecycle lifecycle = new Lifecycle(settings);
     private final Inbox inbox = new Inbox(loops, lifecycle, new Measurements(settings), settings);
+    private final ConditionTracker condition = new ConditionTracker(settings, new MemorySnapshotStore());
     private final PendingReads reads = new PendingReads(
             settings,
             loops,
@@ -48,6 +52,7 @@ class PendingReadsTest {
             new Peers(new MemoryNetwork().transport(NodeId.of("n1")), settings),
             ApplicationState.of(new Echo()),
             lifecycle,
+            condition,
             new Availability(settings, loop));
 
     /** Starts a read and hands it to the core. */
@@ -175,12 +180,13 @@ class PendingReadsTest {
         loop.run();
         assertThat(before).isCompleted();
 
-        reads.suspend();
+        condition.change(ReplicaCondition::restoring);
         CompletableFuture<Bytes> present = reads.readAt(0, QUERY);
         CompletableFuture<Bytes> past = reads.readAt(5, QUERY);
         loop.run();
         assertThat(present).isNotCompleted();
         assertThat(past).isNotCompleted();
+        condition.restored(20, true);
         reads.applied(20);
         assertThat(present).isCompleted();
         assertThat(past).isCompleted();

@@ -27,6 +27,7 @@ import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.SnapshotStore;
@@ -131,6 +132,7 @@ class SnapshotReceiverTest {
                 new Peers(new Requests(), settings),
                 new Inbox(loops, parts.lifecycle(), parts.measurements(), settings),
                 parts.lifecycle(),
+                new ConditionTracker(settings, store),
                 parts.reporter());
     }
 

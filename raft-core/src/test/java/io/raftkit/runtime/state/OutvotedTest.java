@@ -23,26 +23,37 @@ class OutvotedTest {
     private static final NodeId N1 = NodeId.of("n1");
 
     private static Outvoted mark(long replacedAt) {
+        List<NodeId> majority = List.of(NodeId.of("n2"), NodeId.of("n3"));
         return new Outvoted(
-                new ReplicaDifference(N1, 257, 512, "n1 differs"),
-                true,
-                List.of(NodeId.of("n2"), NodeId.of("n3")),
-                replacedAt);
+                new Divergence(
+                        new ReplicaDifference(N1, 257, 512, "n1 differs"), Divergence.Verdict.OUTVOTED, majority, ""),
+                replacedAt,
+                0);
+    }
+
+    @Test
+    void theNoteOfACopyOutlastsARestartAndMarksNothingForEarlierReleases() {
+        MemorySnapshotStore store = new MemorySnapshotStore();
+        startingAt(0, store).copying(snapshotAt(700));
+
+        assertThat(store.note().toUtf8()).matches("named in entries 1 to 1 by \nreplaced at 1\n.*\n");
+        assertThat(startingAt(900, store).copiedAt()).isEqualTo(700);
+        assertThat(startingAt(900, store).now()).isEqualTo(ReplicaCondition.HEALTHY);
     }
 
     @Test
     void afterARebuildTheMarkHoldsOnlyForOlderSnapshots() {
         Bytes note = Bytes.utf8("outvoted in entries 257 to 512 by n2 n3\nreplaced at 900\nn1 differs\n");
 
-        assertThat(mark(900).encode()).isEqualTo(note);
+        assertThat(Outvoted.in(N1, mark(900).encode())).contains(mark(900));
         assertThat(Outvoted.of(N1, note, 0)).isEmpty();
         assertThat(Outvoted.of(N1, note, 100)).contains(mark(900));
         assertThat(Outvoted.of(N1, note, 899)).contains(mark(900));
         assertThat(Outvoted.of(N1, note, 900)).isEmpty();
     }
 
-    private static StateTrust startingAt(long index, SnapshotStore store) {
-        StateTrust trust = new StateTrust(
+    private static ConditionTracker startingAt(long index, SnapshotStore store) {
+        ConditionTracker tracker = new ConditionTracker(
                 new NodeSettings(
                         GroupId.DEFAULT,
                         N1,
@@ -51,8 +62,8 @@ class OutvotedTest {
                         RaftConfig.DEFAULTS,
                         () -> 0),
                 store);
-        trust.recover(index);
-        return trust;
+        tracker.recover(index);
+        return tracker;
     }
 
     @Test
@@ -62,19 +73,20 @@ class OutvotedTest {
 
         assertThat(startingAt(900, store).mayGive(snapshotAt(900))).isTrue();
         assertThat(startingAt(900, store).mayGive(snapshotAt(800))).isFalse();
-        assertThat(startingAt(800, store).isOutvoted()).isTrue();
-        assertThat(startingAt(1200, store).isOutvoted()).isTrue();
+        assertThat(startingAt(800, store).now().isOutvoted()).isTrue();
+        assertThat(startingAt(1200, store).now().isOutvoted()).isTrue();
     }
 
     @Test
     void aRebuildOnRequestAlsoBarsTheSnapshotsOfAStateThatWasNeverNamed() {
         MemorySnapshotStore store = new MemorySnapshotStore();
-        StateTrust trust = startingAt(800, store);
-        trust.rebuilding(true);
-        trust.replaced(900);
+        ConditionTracker tracker = startingAt(800, store);
+        tracker.rebuildBegins();
+        tracker.change(ReplicaCondition::restoring);
+        tracker.restored(900, true);
 
-        assertThat(startingAt(900, store).isBeyondDoubt()).isTrue();
-        assertThat(startingAt(800, store).isOutvoted()).isTrue();
+        assertThat(startingAt(900, store).now().shouldLead()).isTrue();
+        assertThat(startingAt(800, store).now().isOutvoted()).isTrue();
     }
 
     private static Snapshot snapshotAt(long index) {

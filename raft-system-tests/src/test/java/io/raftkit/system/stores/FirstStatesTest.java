@@ -40,12 +40,15 @@ class FirstStatesTest {
     private final CrashFileSystem disk = CrashFileSystem.create();
     private final List<StateMachine> opened = new ArrayList<>();
 
+    private int time = 8;
+
     @TempDir
     Path root;
 
     enum Kind {
         HEAP,
         COMPRESSED,
+        DATED,
         SECOND_OF_TWO,
         MAPDB,
         ROCKSDB
@@ -60,6 +63,14 @@ class FirstStatesTest {
                     text.writeTo(compressed);
                 }
             };
+        }
+    }
+
+    /** Begins each capture with another time, of varying length. */
+    private final class Dated extends Text {
+        @Override
+        public Capture capture() {
+            return Bytes.utf8(++time + " " + text())::writeTo;
         }
     }
 
@@ -165,6 +176,7 @@ class FirstStatesTest {
     private RaftNode start(String id, Kind kind, List<String> rows) {
         StateMachine machine = switch (kind) {
             case HEAP, SECOND_OF_TWO -> new Text();
+            case DATED -> new Dated();
             case COMPRESSED -> new Compressed();
             case MAPDB -> new Scores(disk.directory(id + "-state"));
             case ROCKSDB -> new RocksScores(root.resolve(id));
@@ -176,6 +188,7 @@ class FirstStatesTest {
                 builder -> (id.equals("n1")
                                 ? builder.members(List.of(endpoint(id)))
                                 : builder.join(endpoint(id), endpoint("n1")))
+                        .outvoteReplicas(true)
                         .log(FileLog.open(disk.directory(id + "-log")))
                         .snapshots(new FileSnapshots(disk.directory(id + "-snapshots")))
                         .stateMachine(

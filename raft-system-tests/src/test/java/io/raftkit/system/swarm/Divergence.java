@@ -1,5 +1,6 @@
 package io.raftkit.system.swarm;
 
+import io.raftkit.RaftNodeBuilder;
 import io.raftkit.model.Risk;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 
@@ -14,6 +15,13 @@ final class Divergence extends Feature {
 
     Divergence(Swarm swarm) {
         super(swarm);
+    }
+
+    @Override
+    void configure(RaftNodeBuilder builder) {
+        if (swarm.seed % 2 == 0 && !swarm.has(FeatureKind.VARYING_RESULTS)) {
+            builder.outvoteReplicas(true);
+        }
     }
 
     @Override
@@ -32,9 +40,9 @@ final class Divergence extends Feature {
     }
 
     /** Writes into a run that all members apply from its start, and gives them the time to compare it. */
-    static void letMembersCompare(Swarm swarm, Group group) {
+    static void letMembersCompare(Swarm swarm, Group group, int timeouts) {
         swarm.commit(group, RUN - (int) (group.commitIndex() % RUN) + 2);
-        swarm.pass(8);
+        swarm.pass(timeouts);
         swarm.operator.makeHealthy();
     }
 
@@ -53,7 +61,8 @@ final class Divergence extends Feature {
                             "Divergence Is Noticed",
                             "the states differ, but all members are healthy" + swarm.operator.describe(group));
                 }
-                letMembersCompare(swarm, group);
+                // After harmless variation, the members back off before they compare their states again.
+                letMembersCompare(swarm, group, swarm.has(FeatureKind.VARYING_RESULTS) ? 16 << runs : 8);
             }
         }
     }

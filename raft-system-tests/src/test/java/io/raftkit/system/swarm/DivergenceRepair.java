@@ -33,10 +33,10 @@ final class DivergenceRepair {
         if (!replica.isMember() || node.risks().stream().noneMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER)) {
             return;
         }
-        boolean isOutvoted = node.health().reason().contains("raftkit member rebuild");
+        boolean isOutvoted = node.health().reason().contains("is outvoted");
         if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
             boolean isTolerable =
-                    swarm.hasFaults() || age < ROUNDS_UNTIL_COMPARED || (!isOutvoted && cannotBeDecided(replica.group));
+                    !isOutvoted && (swarm.hasFaults() || age < ROUNDS_UNTIL_COMPARED || cannotBeDecided(replica.group));
             replica.group.expect(
                     isTolerable,
                     Operator.NO_FALSE_ALARM,
@@ -53,6 +53,10 @@ final class DivergenceRepair {
         boolean wasCorrect = replica.isCorrect();
         swarm.world().note("the operator rebuilds " + replica + ", as its health advises");
         var unused = node.rebuildState().thenRun(() -> {
+            replica.group.expect(
+                    !node.health().reason().contains("is outvoted"),
+                    Operator.NO_DEAD_END,
+                    () -> replica + " is still outvoted after the advised rebuild");
             if (!wasCorrect) {
                 swarm.coverage.add(FeatureKind.DIVERGENCE);
             }

@@ -12,17 +12,6 @@ import java.util.stream.Stream;
  * here.
  */
 public enum ExpectedFailure {
-    /** Different results count as proof of different states, so a correct replica is reported, or outvoted. */
-    VARYING_RESULTS_RAISE_AN_ALARM(
-            593, FeatureKind.VARYING_RESULTS, "No False Alarm: all states are equal.* in the results or events"),
-
-    /** The time in a capture counts as different data when the members compare their first states. */
-    TIMESTAMP_RAISES_AN_ALARM(
-            474, FeatureKind.TIMESTAMPED_CAPTURES, "No False Alarm: all states are equal.* began with"),
-
-    /** A member that got its state from a wrong replica helps to outvote the correct one. */
-    COPY_OUTVOTES_THE_CORRECT_REPLICA(72, FeatureKind.DIVERGENCE, "No Harmful Advice: .* had the last correct state"),
-
     /** Upgraded members take no snapshot without the removed field, so the last one has no source, and stops. */
     REMOVED_FEATURE_STOPS_A_NODE(18, FeatureKind.UPGRADES, "Rollout Stops No Node: .* has StateWithoutWaiting");
 

@@ -34,17 +34,16 @@ final class VaryingResults extends Feature {
                 }));
     }
 
-    /** The members may suspect each other for a while. {@link DivergenceRepair} checks that this ends. */
+    /** Faults can keep the members from comparing their states. {@link DivergenceRepair} checks that this ends. */
     @Override
     boolean explains(Replica replica, Risk.Kind risk) {
-        if (risk == Risk.Kind.REPLICAS_DIFFER) {
-            swarm.coverage.add(FeatureKind.VARYING_RESULTS);
-        }
+
         return risk == Risk.Kind.REPLICAS_DIFFER;
     }
 
     @Override
     void check() {
-        Divergence.letMembersCompare(swarm, swarm.world().groups().get(0));
+        Divergence.letMembersCompare(swarm, swarm.world().groups().get(0), 8);
+        swarm.coverage.add(FeatureKind.VARYING_RESULTS);
     }
 }

@@ -1,15 +1,19 @@
-package io.raftkit.runtime.checksum;
+package io.raftkit.runtime.divergence;
 
 import io.raftkit.consensus.Message.ChecksumsResponse;
 import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
-import io.raftkit.runtime.checksum.LeaderComparison.Reach;
+import io.raftkit.runtime.checksum.FirstState;
+import io.raftkit.runtime.checksum.StateDigest;
+import io.raftkit.runtime.checksum.StateHash;
+import io.raftkit.runtime.divergence.LeaderComparison.Reach;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.node.Risks;
+import io.raftkit.runtime.snapshot.StateHasher;
 import jakarta.inject.Inject;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +46,9 @@ final class FirstStateComparison {
     private final Set<NodeId> settled = new HashSet<>();
 
     private final Map<NodeId, StateDigest> differing = new TreeMap<>();
+    /** The followers whose first captures may differ only by a date. A {@link StateSurvey} decides. */
+    private final Map<NodeId, StateDigest> doubtful = new TreeMap<>();
+
     private String reported = "";
     private volatile List<ReplicaDifference> differences = List.of();
 
@@ -65,6 +72,7 @@ final class FirstStateComparison {
     void round(Map<NodeId, Reach> followers) {
         settled.retainAll(followers.keySet());
         differing.keySet().retainAll(followers.keySet());
+        doubtful.keySet().retainAll(followers.keySet());
         followers.forEach((id, reach) -> {
             if (reach != Reach.NOW) {
                 repeat(id);
@@ -97,10 +105,48 @@ final class FirstStateComparison {
         boolean isSameVersion =
                 response.applicationVersion() == settings.levels().application();
         if (isSameVersion && ours != null && theirs != null && ours.differsFrom(theirs)) {
-            differing.put(from, theirs);
+            boolean isCertain = !ours.isCloseTo(theirs) || theirs.equals(differing.get(from));
+            if (isCertain) {
+                differing.put(from, theirs);
+            } else if (!settled.contains(from)) {
+                doubtful.put(from, theirs);
+            }
         } else {
+            doubtful.remove(from);
             differing.remove(from);
             settled.add(from);
+        }
+        report();
+    }
+
+    boolean needsSurvey() {
+        return !doubtful.isEmpty();
+    }
+
+    /** Whether the evidence confirms a difference if captures are repeatable. */
+    boolean dependsOnRepeatable(Evidence found) {
+        return doubtful.keySet().stream()
+                .filter(found.reports()::containsKey)
+                .anyMatch(id -> found.own().differsInContentFrom(found.hashOf(id)));
+    }
+
+    /** A leader does not pause to repeat its capture. If writes have prevented that, only another length counts. */
+    void surveyed(Evidence found, StateHasher hasher) {
+        for (NodeId id : found.reports().keySet()) {
+            StateDigest first = doubtful.remove(id);
+            if (first == null) {
+                continue;
+            }
+            StateHash ours = found.own();
+            StateHash theirs = found.hashOf(id);
+            boolean isOfData = hasher.isRepeatable()
+                    .orElse(ours.unordered().size() != theirs.unordered().size());
+            if (ours.differsExactlyFrom(theirs) || (ours.differsInContentFrom(theirs) && isOfData)) {
+                differing.put(id, first);
+            } else {
+                differing.remove(id);
+                settled.add(id);
+            }
         }
         report();
     }
@@ -108,6 +154,7 @@ final class FirstStateComparison {
     /** An operator has declared this node's state right. */
     void accept() {
         own.forget();
+        doubtful.clear();
         report();
     }
 

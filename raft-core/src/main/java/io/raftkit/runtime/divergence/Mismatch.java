@@ -1,11 +1,13 @@
-package io.raftkit.runtime.checksum;
+package io.raftkit.runtime.divergence;
 
+import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
-import java.util.Collections;
+import io.raftkit.runtime.checksum.RunChecksums;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** A run for which two members have different checksums. Collects those of the others, to find the minority. */
@@ -34,15 +36,18 @@ final class Mismatch {
         return checksums.containsKey(member);
     }
 
-    /** The largest group of members with equal checksums; any one of them if there are several. */
-    List<NodeId> largestGroup() {
+    /** The members with the checksum that most voters have; any one group if there are several. */
+    List<NodeId> largestGroup(Configuration members) {
         return compared().stream()
-                .max(Comparator.comparingInt(id -> Collections.frequency(checksums.values(), checksums.get(id))))
-                .map(checksums::get)
-                .map(common -> compared().stream()
-                        .filter(id -> common.equals(checksums.get(id)))
+                .map(one -> compared().stream()
+                        .filter(other -> Objects.equals(checksums.get(one), checksums.get(other)))
                         .toList())
+                .max(Comparator.comparingLong(group -> voters(group, members)))
                 .orElse(List.of());
+    }
+
+    private static long voters(List<NodeId> group, Configuration members) {
+        return group.stream().filter(members::isVoter).count();
     }
 
     private List<NodeId> compared() {
@@ -52,12 +57,12 @@ final class Mismatch {
                 .toList();
     }
 
-    /** Names the minority, or all that were compared if none of their checksums has a majority. */
-    List<ReplicaDifference> verdict() {
+    /** Names the minority, or all that were compared if no checksum has a majority of their voters. */
+    List<ReplicaDifference> verdict(Configuration members) {
         List<NodeId> compared = compared();
-        List<NodeId> majority = largestGroup();
+        List<NodeId> majority = largestGroup(members);
 
-        if (2 * majority.size() <= compared.size()) {
+        if (majority.size() < 2 || 2 * voters(majority, members) <= voters(compared, members)) {
             return name(compared, list(compared) + " differ" + where() + UNDECIDED);
         }
         return against(compared.stream().filter(id -> !majority.contains(id)).toList(), majority);
@@ -83,7 +88,7 @@ final class Mismatch {
                 .toList();
     }
 
-    private static String list(List<NodeId> members) {
+    static String list(List<NodeId> members) {
         List<String> names = members.stream().map(NodeId::value).toList();
         if (names.size() == 1) {
             return names.get(0);

@@ -1,4 +1,4 @@
-package io.raftkit.runtime.checksum;
+package io.raftkit.runtime.divergence;
 
 import static io.raftkit.runtime.checksum.RunChecksums.RUN;
 import static io.raftkit.runtime.checksum.RunChecksums.UNKNOWN;
@@ -6,9 +6,12 @@ import static io.raftkit.runtime.checksum.RunChecksums.startOfRun;
 
 import io.raftkit.consensus.Message.ChecksumsResponse;
 import io.raftkit.consensus.Message.RequestChecksums;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
+import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.state.Divergence;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +39,8 @@ final class LeaderComparison {
 
         /** Whether this node was named. */
         boolean differs();
+
+        Configuration members();
     }
 
     /** Whether a follower can be asked. */
@@ -77,11 +82,13 @@ final class LeaderComparison {
         this.host = host;
     }
 
-    /** The differences of followers. */
+    /** The differences that followers report. */
     List<ReplicaDifference> differences() {
         return followers.values().stream()
+                .filter(follower -> follower.isTold)
                 .map(follower -> follower.difference)
                 .filter(Objects::nonNull)
+                .filter(difference -> Divergence.isReported(difference))
                 .toList();
     }
 
@@ -142,7 +149,7 @@ final class LeaderComparison {
             follower.difference = response.difference();
             follower.isTold = true;
         } else if (follower.difference != null) {
-            if (follower.isTold) { // it has restarted or restored a snapshot since
+            if (follower.isTold) { // it was cleared or rebuilt since
                 follower.difference = null;
                 follower.isTold = false;
                 follower.comparedTo = 0;
@@ -199,14 +206,14 @@ final class LeaderComparison {
                 .filter(each -> each.getValue().reach != Reach.NEVER && each.getValue().difference == null)
                 .filter(each -> !open.hasAnswerOf(each.getKey()))
                 .count();
-        if (missing == 0 || 2 * open.largestGroup().size() > followers.size() + 1) {
+        if (missing == 0 || Evidence.isMajority(open.largestGroup(host.members()), host.members())) {
             decide(open);
         }
     }
 
     private void decide(Mismatch open) {
         mismatch = null;
-        List<ReplicaDifference> verdict = open.verdict();
+        List<ReplicaDifference> verdict = open.verdict(host.members());
         host.found(verdict);
         for (ReplicaDifference difference : verdict) {
             Follower follower = followers.get(difference.node());

@@ -1,25 +1,28 @@
-package io.raftkit.runtime.checksum;
+package io.raftkit.runtime.divergence;
 
 import static io.raftkit.runtime.checksum.RunChecksums.RUN;
 
-import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message.ChecksumsResponse;
 import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ReplicaDifference;
-import io.raftkit.runtime.checksum.LeaderComparison.Reach;
+import io.raftkit.runtime.checksum.RunChecksums;
+import io.raftkit.runtime.checksum.StateDigest;
+import io.raftkit.runtime.divergence.LeaderComparison.Reach;
 import io.raftkit.runtime.node.EventReporter;
-import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
-import io.raftkit.runtime.state.StateTrust;
+import io.raftkit.runtime.snapshot.StateHasher;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.Divergence;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -27,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,8 +43,7 @@ import org.slf4j.LoggerFactory;
  * Compares the {@link RunChecksums} of the members (ADR 0031): answers the leader, and lets a {@link LeaderComparison}
  * ask while this node leads. All of that runs on the apply loop, so that the checksums need no lock.
  *
- * <p>A node that was named tells that to each later leader, and holds a {@link Poll}. {@link StateTrust} has the
- * consequences.
+ * <p>A node that was named tells that to each later leader, and {@link Suspicion} decides what follows.
  */
 @NodeScope
 public final class ReplicaComparison {
@@ -50,7 +53,6 @@ public final class ReplicaComparison {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaComparison.class);
 
     private static final int HEARTBEATS_PER_ROUND = 5;
-    private static final int ROUNDS_BETWEEN_SAVES = 20;
 
     /** The most messages that wait for the apply loop. Further ones are dropped: the next round repeats them. */
     private static final int MAX_WAITING = 64;
@@ -60,8 +62,10 @@ public final class ReplicaComparison {
     private final FirstStateComparison firstStates;
     private final Peers peers;
     private final EventReporter reporter;
-    private final StateTrust trust;
-    private final Inbox inbox;
+    private final ConditionTracker condition;
+    private final Suspicion suspicion;
+    private final StateSurvey survey;
+    private final StateHasher hasher;
     private final Lifecycle lifecycle;
     private final EventLoop apply;
     private final LeaderComparison asLeader;
@@ -77,8 +81,10 @@ public final class ReplicaComparison {
     private volatile List<ReplicaDifference> ofFollowers = List.of();
     private volatile boolean hasFailed;
 
-    /** Null unless this node was named, and is not outvoted yet. */
-    private @Nullable Poll poll;
+    private boolean isStepPending;
+
+    /** The difference of this node that the other members were last sent. */
+    private @Nullable ReplicaDifference announced;
 
     @Inject
     ReplicaComparison(
@@ -87,8 +93,10 @@ public final class ReplicaComparison {
             FirstStateComparison firstStates,
             Peers peers,
             EventReporter reporter,
-            StateTrust trust,
-            Inbox inbox,
+            ConditionTracker condition,
+            Suspicion suspicion,
+            StateSurvey survey,
+            StateHasher hasher,
             Lifecycle lifecycle,
             NodeLoops loops) {
         this.settings = settings;
@@ -96,8 +104,10 @@ public final class ReplicaComparison {
         this.firstStates = firstStates;
         this.peers = peers;
         this.reporter = reporter;
-        this.trust = trust;
-        this.inbox = inbox;
+        this.condition = condition;
+        this.suspicion = suspicion;
+        this.survey = survey;
+        this.hasher = hasher;
         this.lifecycle = lifecycle;
         this.apply = loops.apply();
         this.asLeader = new LeaderComparison(settings, checksums, new Host());
@@ -108,7 +118,7 @@ public final class ReplicaComparison {
     /** The difference of this node and, while it leads, those of its followers. From any thread. */
     public List<ReplicaDifference> differences() {
         return Stream.concat(
-                        Stream.ofNullable(trust.difference()),
+                        Stream.ofNullable(ownDifference()).filter(own -> Divergence.isReported(own)),
                         Stream.concat(ofFollowers.stream(), firstStates.differences().stream()))
                 .toList();
     }
@@ -152,8 +162,7 @@ public final class ReplicaComparison {
     public void onRequest(NodeId from, RequestChecksums request) {
         offer(() -> {
             ReplicaDifference told = request.difference();
-            if (told != null && trust.difference() == null && told.node().equals(settings.self())) {
-                trust.named(told);
+            if (told != null && takesPart() && told.node().equals(settings.self()) && suspicion.begin(told)) {
                 reporter.replicasDiffer(List.of(told));
             }
             if (!request.equals(FirstStateComparison.REQUEST) || !takesPart()) {
@@ -166,11 +175,11 @@ public final class ReplicaComparison {
 
     private ChecksumsResponse answer(RequestChecksums request) {
         int version = settings.levels().application();
-        ReplicaDifference own = trust.difference();
+        ReplicaDifference own = ownDifference();
         long first = request.firstIndex();
         long last = request.lastIndex();
-        boolean mayConfirm = !trust.isOutvoted() && (poll == null || !poll.isConfirming());
-        if ((Poll.asksToConfirm(request) && !mayConfirm) || last < first || !takesPart()) {
+
+        if ((DivergenceVote.asksToConfirm(request) && !suspicion.mayConfirm()) || last < first || !takesPart()) {
             return new ChecksumsResponse(first, last, Bytes.EMPTY, version, own);
         }
         if (checksums.lastApplied() < last) {
@@ -184,80 +193,84 @@ public final class ReplicaComparison {
         return new ChecksumsResponse(first, last, Bytes.wrap(runs.array()), version, own);
     }
 
-    /** Takes a follower's response. From any thread. */
+    /** Takes another member's response, or its request for a hash. From any thread. */
     public void onResponse(NodeId from, ChecksumsResponse response) {
-        if (FirstStateComparison.isAnswer(response)) {
+        HashReport report = HashReport.in(response);
+        if (report != null) {
+            offer(() -> survey.onReport(from, report));
+        } else if (FirstStateComparison.isAnswer(response)) {
             offer(() -> {
-                if (poll != null) {
-                    poll.addFirstState(from, StateDigest.decode(response.checksums()));
-                }
+                suspicion.onFirstState(from, StateDigest.decode(response.checksums()));
                 if (followers.containsKey(from)) {
                     firstStates.onResponse(from, response);
                 }
             });
         } else if (response.runs() <= MAX_RUNS) {
             offer(() -> {
-                if (poll != null) {
-                    poll.count(from, response, asLeader.checksum(response, 0)).ifPresent(this::decided);
-                }
+                suspicion.onChecksum(from, response, asLeader.checksum(response, 0));
                 asLeader.onResponse(from, response);
             });
         }
     }
 
-    /** Also after a restart, which the naming outlasts. */
-    private void pollIfNamed() {
-        ReplicaDifference own = trust.difference();
-        if (poll == null && own != null && settings.mayBeOutvoted() && !trust.isOutvoted()) {
-            poll = new Poll(checksums, peers, own, firstStates.ours());
-            askVoters(poll);
+    /** Goes on with a suspicion that has outlasted a restart. */
+    public void start() {
+        if (suspicion.isOpen()) {
+            execute(() -> {});
         }
     }
 
-    private void askVoters(Poll open) {
-        if (open.equals(poll)) {
-            open.round();
-            apply.schedule(roundNanos, () -> execute(() -> askVoters(open)));
-        }
-    }
-
-    private void decided(Poll.Verdict verdict) {
-        if (verdict.majority().isEmpty()) {
-            try {
-                trust.accept();
-                poll = null;
-                LOG.info("{} agrees with a majority of the voters", settings);
-            } catch (IOException e) {
-                LOG.info("{} cannot delete the note on its state: {}", settings, e.toString());
-            }
+    private void step() {
+        suspicion.step();
+        long earliest = Math.max(suspicion.entryToSurvey(), firstStates.needsSurvey() ? 1 : 0);
+        Evidence found = earliest == 0 ? null : survey.step(earliest).orElse(null);
+        if (found == null) {
+            int heartbeats =
+                    earliest == 0 || survey.isBackingOff() ? HEARTBEATS_PER_ROUND : StateSurvey.HEARTBEATS_PER_STEP;
+            apply.schedule(
+                    heartbeats * settings.config().heartbeatInterval().toNanos(),
+                    () -> execute(() -> isStepPending = false));
             return;
         }
-        poll = null;
-        trust.outvoted(verdict.difference(), verdict.majority());
-        inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
-        storeMarkLater();
+        Runnable conclude = () -> execute(() -> {
+            suspicion.surveyed(found);
+            firstStates.surveyed(found, hasher);
+            isStepPending = false;
+        });
+        boolean mayBeOutvoted = suspicion.dependsOnRepeatable(found);
+        if (mayBeOutvoted || firstStates.dependsOnRepeatable(found)) {
+            hasher.checkRepeatable(mayBeOutvoted, conclude);
+        } else {
+            conclude.run();
+        }
     }
 
-    private void storeMarkLater() {
-        apply.schedule(
-                ROUNDS_BETWEEN_SAVES * roundNanos,
-                () -> execute(() -> {
-                    if (!trust.storeMark()) {
-                        storeMarkLater();
-                    }
-                }));
+    /** The leader of a quiet group does not ask, so the members are told of each change. */
+    private void announce() {
+        ReplicaDifference own = ownDifference();
+        if (!Objects.equals(own, announced) && peers.features() >= Levels.REVISED_RULES) {
+            announced = own;
+            peers.members().forEach(member -> peers.send(member, answer(new RequestChecksums(1, 0, null))));
+        }
+    }
+
+    private @Nullable ReplicaDifference ownDifference() {
+        Divergence own = condition.now().divergence();
+        return own == null ? null : own.toSend();
     }
 
     /** See {@code RaftNode.acceptState}. Forgets the checksums, which would show the same difference. From any thread. */
     public void accept(CompletableFuture<Long> answer) {
         apply.execute(lifecycle.guard(() -> {
             try {
-                if (trust.difference() != null) {
-                    trust.accept();
-                    restored(checksums.lastApplied());
-                    LOG.info("{}: an operator has accepted its state", settings);
+                if (condition.now().divergence() != null) {
+                    checksums.restored(checksums.lastApplied());
                 }
+                checksums.ignoreUpTo(checksums.lastApplied());
+                condition.agrees();
+                LOG.info("{}: an operator has accepted its state", settings);
                 firstStates.accept();
+                execute(this::announce);
                 answer.complete(checksums.lastApplied());
             } catch (IOException | RuntimeException e) {
                 answer.completeExceptionally(new StorageException(settings + " cannot delete its mark: " + e, e));
@@ -267,18 +280,13 @@ public final class ReplicaComparison {
 
     /** Notes that the connection to a server was lost. From any thread. */
     public void disconnected(NodeId peer) {
-        if (followers.containsKey(peer)) {
+        if (followers.containsKey(peer) || suspicion.isOpen()) {
             offer(() -> {
+                survey.disconnected(peer);
                 asLeader.repeat(peer);
                 firstStates.repeat(peer);
             });
         }
-    }
-
-    /** The state is that after the entry at {@code index}, from a snapshot or from disk. On the apply loop. */
-    public void restored(long index) {
-        checksums.restored(index);
-        poll = null;
     }
 
     private void offer(Runnable task) {
@@ -306,7 +314,11 @@ public final class ReplicaComparison {
             }
             try {
                 task.run();
-                pollIfNamed();
+                if (!isStepPending && (suspicion.isOpen() || firstStates.needsSurvey())) {
+                    isStepPending = true;
+                    step();
+                }
+                announce();
                 ofFollowers = asLeader.differences();
             } catch (RuntimeException | AssertionError | LinkageError e) {
                 hasFailed = true;
@@ -329,13 +341,18 @@ public final class ReplicaComparison {
 
         @Override
         public void found(List<ReplicaDifference> verdict) {
-            verdict.stream().filter(each -> each.node().equals(settings.self())).forEach(trust::named);
+            verdict.stream().filter(each -> each.node().equals(settings.self())).forEach(suspicion::begin);
             reporter.replicasDiffer(verdict);
         }
 
         @Override
         public boolean differs() {
-            return trust.difference() != null;
+            return condition.now().divergence() != null;
+        }
+
+        @Override
+        public Configuration members() {
+            return peers.configuration();
         }
     }
 }

@@ -1,0 +1,119 @@
+package io.raftkit.runtime.divergence;
+
+import static io.raftkit.runtime.checksum.RunChecksums.RUN;
+import static io.raftkit.runtime.checksum.RunChecksums.UNKNOWN;
+import static io.raftkit.runtime.checksum.RunChecksums.startOfRun;
+
+import io.raftkit.consensus.Message.ChecksumsResponse;
+import io.raftkit.consensus.Message.RequestChecksums;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import io.raftkit.runtime.checksum.RunChecksums;
+import io.raftkit.runtime.node.Peers;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A suspected member asks the others for their checksums of the run with its first mismatch, until a majority of the
+ * voters agrees with it or against it. A member that got this run in a snapshot has no checksum, so a copy has no vote.
+ *
+ * <p>A majority against the member must answer once more. A member that waits for this confirmation, or has had one,
+ * confirms nothing itself. So at most a minority is ever marked, even if the verdicts of two leaders cross.
+ */
+final class DivergenceVote {
+    private static final int MAX_ROUNDS_OF_CONFIRMATION = 10;
+
+    private final RunChecksums own;
+    private final Peers peers;
+    private final ReplicaDifference difference;
+    private final Map<NodeId, Long> answers = new TreeMap<>();
+
+    private long index;
+    private long ours = UNKNOWN;
+
+    /** The rounds for which the confirmation is still awaited; 0 if none was asked for. */
+    private int roundsToConfirm;
+
+    DivergenceVote(RunChecksums own, Peers peers, ReplicaDifference difference) {
+        this.own = own;
+        this.peers = peers;
+        this.difference = difference;
+    }
+
+    /** A request for a single entry asks for a confirmation. */
+    static boolean asksToConfirm(RequestChecksums request) {
+        return request.firstIndex() == request.lastIndex();
+    }
+
+    boolean isConfirming() {
+        return roundsToConfirm > 0;
+    }
+
+    /** Asks the members whose answers are missing. */
+    void round() {
+        roundsToConfirm = Math.max(0, roundsToConfirm - 1);
+        long endOfRun = startOfRun(difference.lastIndex()) + RUN - 1; // members keep complete runs for longer
+        long wanted = own.lastApplied() >= endOfRun ? endOfRun : difference.lastIndex();
+        if (!isConfirming() && (wanted != index || ours == UNKNOWN)) {
+            index = wanted;
+            ours = own.at(index);
+            answers.clear();
+        }
+        ask();
+    }
+
+    private void ask() {
+        if (ours != UNKNOWN && index > 1 && peers.features() >= Levels.REVISED_RULES) {
+            peers.members().stream()
+                    .filter(member -> !answers.containsKey(member))
+                    .forEach(member -> peers.send(member, new RequestChecksums(firstIndex(), index, null)));
+        }
+    }
+
+    private long firstIndex() {
+        return isConfirming() ? index : index - 1;
+    }
+
+    /** Counts a response, and returns the majority against this member once that is confirmed; otherwise no members. */
+    List<NodeId> count(NodeId from, ChecksumsResponse response, long checksum) {
+        ReplicaDifference ofSender = response.difference();
+        boolean isInDoubt = ofSender != null && (checksum == ours || ofSender.firstIndex() < difference.firstIndex());
+        if (ours == UNKNOWN
+                || checksum == UNKNOWN
+                || isInDoubt
+                || response.firstIndex() != firstIndex()
+                || response.lastIndex() != index) {
+            return List.of();
+        }
+        answers.put(from, checksum);
+        List<NodeId> agreeing = membersWith(checksum).toList();
+        if (checksum == ours || !Evidence.isMajority(agreeing, peers.configuration())) {
+            return List.of();
+        }
+        if (isConfirming()) {
+            return agreeing;
+        }
+        answers.clear();
+        roundsToConfirm = MAX_ROUNDS_OF_CONFIRMATION;
+        ask();
+        return List.of();
+    }
+
+    /** Whether a majority agrees with this member. That shows something only if another member differs in the run. */
+    boolean acquits() {
+        List<NodeId> agreeing =
+                Stream.concat(Stream.of(difference.node()), membersWith(ours)).toList();
+        return Mismatch.isUndecided(difference)
+                && agreeing.size() <= answers.size()
+                && Evidence.isMajority(agreeing, peers.configuration());
+    }
+
+    private Stream<NodeId> membersWith(long checksum) {
+        return answers.entrySet().stream()
+                .filter(each -> each.getValue() == checksum)
+                .map(Map.Entry::getKey);
+    }
+}

@@ -1,0 +1,127 @@
+package io.raftkit.runtime.divergence;
+
+import io.raftkit.model.Configuration;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import io.raftkit.runtime.checksum.StateHash;
+import io.raftkit.runtime.state.Divergence;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What the hashes of one {@link StateSurvey} prove about this node.
+ *
+ * <p>A member is a witness unless it got its state from another member at or after the first mismatch: a copy of a wrong
+ * state agrees with its source, and proves nothing.
+ *
+ * @param reports of this node and at least one other member, all with a hash of the same entry
+ */
+record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> reports) {
+    StateHash own() {
+        return hashOf(self);
+    }
+
+    StateHash hashOf(NodeId member) {
+        return Objects.requireNonNull(reportOf(member).hash());
+    }
+
+    private HashReport reportOf(NodeId member) {
+        return Objects.requireNonNull(reports.get(member));
+    }
+
+    /** Whether this node's state equals that of all voters, or that of a majority of them that are witnesses. */
+    boolean provesEqual() {
+        List<NodeId> equal = reports.keySet().stream()
+                .filter(id -> own().matches(hashOf(id)))
+                .toList();
+        boolean isUnanimous = equal.size() == reports.size() && equal.containsAll(members.voters());
+        return isUnanimous
+                || (equal.size() > 1
+                        && isMajority(equal.stream().filter(this::isWitness).toList(), members));
+    }
+
+    /** Whether another member's capture is not the same as this node's. */
+    boolean hasMismatch() {
+        return reports.keySet().stream().anyMatch(id -> !own().matches(hashOf(id)));
+    }
+
+    /** A majority of witnesses with equal declared states that differ from this node's; empty if there is none. */
+    List<NodeId> againstDeclaredState(Predicate<NodeId> counts) {
+        return majority(counts.and(id -> own().differsExactlyFrom(hashOf(id))), StateHash::declared);
+    }
+
+    /** The same for the contents of the captures, which are proof only if they are repeatable. */
+    List<NodeId> againstCapture(Predicate<NodeId> counts) {
+        return majority(counts.and(id -> own().differsInContentFrom(hashOf(id))), StateHash::unordered);
+    }
+
+    private List<NodeId> majority(Predicate<NodeId> differs, Function<StateHash, Object> content) {
+        return groups(differs.and(this::isWitness).and(this::mayAccuse), content).stream()
+                .filter(group -> isMajority(group, members))
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    /** A member with an earlier, unresolved difference does not, so that at most a minority is ever outvoted. */
+    private boolean mayAccuse(NodeId member) {
+        ReplicaDifference ours = reportOf(self).difference();
+        ReplicaDifference theirs = reportOf(member).difference();
+        boolean isMarked = ours != null
+                && theirs != null
+                && Divergence.isReported(theirs)
+                && theirs.lastIndex() < ours.lastIndex();
+        return !isMarked && reportOf(member).version() == reportOf(self).version();
+    }
+
+    private List<List<NodeId>> groups(Predicate<NodeId> isIncluded, Function<StateHash, Object> content) {
+        return List.copyOf(reports.keySet().stream()
+                .filter(isIncluded)
+                .collect(
+                        Collectors.groupingBy(id -> content.apply(hashOf(id)), LinkedHashMap::new, Collectors.toList()))
+                .values());
+    }
+
+    private boolean isWitness(NodeId member) {
+        return reports.values().stream()
+                .allMatch(any -> any.difference() == null
+                        || reportOf(member).copiedAt() < any.difference().firstIndex());
+    }
+
+    /** Whether the group has a majority of the voters, and in a joint configuration also of the outgoing voters. */
+    static boolean isMajority(Collection<NodeId> group, Configuration members) {
+        return isMajorityOf(group, members.voters())
+                && (!members.isJoint() || isMajorityOf(group, members.outgoingVoters()));
+    }
+
+    private static boolean isMajorityOf(Collection<NodeId> group, Set<NodeId> voters) {
+        return 2 * group.stream().filter(voters::contains).count() > voters.size();
+    }
+
+    /** Who agrees with whom, and which members do not count. */
+    String describe() {
+        if (own().strict() == StateHash.NONE) {
+            return "The states cannot be compared, because a capture is empty";
+        }
+        List<NodeId> copies =
+                reports.keySet().stream().filter(id -> !isWitness(id)).toList();
+        List<NodeId> absent = members.voters().stream()
+                .filter(id -> !reports.containsKey(id))
+                .sorted()
+                .toList();
+        return "Members with equal captures of the state at entry " + own().index() + ": "
+                + groups(any -> true, StateHash::strict).stream()
+                        .map(List::toString)
+                        .collect(Collectors.joining(" against "))
+                + (copies.isEmpty()
+                        ? ""
+                        : "; " + Mismatch.list(copies) + " got a peer's snapshot, and cannot confirm it")
+                + (absent.isEmpty() ? "" : "; no hash came from " + Mismatch.list(absent));
+    }
+}

@@ -1,0 +1,220 @@
+package io.raftkit.runtime.divergence;
+
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.runtime.checksum.RunChecksums;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.snapshot.StateHasher;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.Divergence;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Collects the members' hashes of the state after one entry, and answers the surveys of other members. On the apply loop.
+ *
+ * <pre>
+ *   probe     learn which members can hash and have caught up, and how fast the log grows
+ *   request   name an entry that no member has passed yet, and that all will reach soon
+ *   collect   until all have sent their hashes, or the missing ones have stopped trying
+ *   back off  twice as long each time, unless a further member becomes available
+ * </pre>
+ */
+@NodeScope
+final class StateSurvey {
+    static final int HEARTBEATS_PER_STEP = 2;
+
+    /** The longest backoff: about seven minutes with the default settings. */
+    static final int MAX_PAUSE_HEARTBEATS = 4_096;
+
+    /** The steps for which a survey waits while no member is hashing. */
+    private static final int MAX_IDLE_STEPS = 8;
+
+    private final NodeSettings settings;
+    private final RunChecksums checksums;
+    private final StateHasher hasher;
+    private final ConditionTracker condition;
+    private final Peers peers;
+    private final EventLoop clock;
+
+    /** The reports since the last step. */
+    private final Map<NodeId, HashReport> heard = new TreeMap<>();
+
+    /** The reports with a hash that is recent enough for the running survey. */
+    private final Map<NodeId, HashReport> hashes = new TreeMap<>();
+
+    /** The members that the running survey waits for, and those that any survey has asked since they connected. */
+    private List<NodeId> awaited = List.of();
+
+    private final Set<NodeId> asked = new HashSet<>();
+
+    /** The highest applied entry of any member, at the last step and at the one before. */
+    private long newest;
+
+    private long newestBefore;
+
+    /** The entry that the running survey asks for, and the earliest that it accepts. */
+    private long index = HashReport.ONLY_ANSWER;
+
+    private long minIndex;
+    private int idleSteps;
+    private boolean isWorking;
+    private long begunAt;
+    private long pause;
+    private long dueAt = Long.MIN_VALUE;
+
+    @Inject
+    StateSurvey(
+            NodeSettings settings,
+            RunChecksums checksums,
+            StateHasher hasher,
+            ConditionTracker condition,
+            Peers peers,
+            NodeLoops loops) {
+        this.settings = settings;
+        this.checksums = checksums;
+        this.hasher = hasher;
+        this.condition = condition;
+        this.peers = peers;
+        this.clock = loops.apply();
+    }
+
+    /** Forgets the running survey and the backoff, because there is a new question. */
+    void restart() {
+        index = HashReport.ONLY_ANSWER;
+        heard.clear();
+        asked.clear();
+        pause = 0;
+        dueAt = Long.MIN_VALUE;
+    }
+
+    /** The member may return with other code or another state, and is then asked without a backoff. */
+    void disconnected(NodeId member) {
+        asked.remove(member);
+    }
+
+    boolean isBackingOff() {
+        return index == HashReport.ONLY_ANSWER && clock.nanoTime() < dueAt;
+    }
+
+    /** Whether the last step has waited for a member that hashes, or for this node to catch up. */
+    boolean isWorking() {
+        return isWorking;
+    }
+
+    void onReport(NodeId from, HashReport report) {
+        if (!hasher.isSupported()) {
+            return;
+        }
+        note(from, report);
+        if (report.wanted() > 0) {
+            hasher.request(report.wanted());
+        }
+        if (report.wanted() != HashReport.NO_ANSWER) {
+            peers.send(from, own(HashReport.NO_ANSWER).encode());
+        }
+    }
+
+    private void note(NodeId member, HashReport report) {
+        heard.put(member, report);
+        boolean isComplete = hashes.containsKey(settings.self()) && hasHashOf(member);
+        if (report.hash() != null && report.hash().index() >= minIndex && !isComplete) {
+            hashes.put(member, report);
+            if (member.equals(settings.self()) && index != HashReport.ONLY_ANSWER) {
+                index = report.hash().index(); // another member may have asked for an earlier entry
+            }
+        }
+    }
+
+    private boolean hasHashOf(NodeId member) {
+        HashReport report = hashes.get(member);
+        return report != null && report.hash() != null && report.hash().index() == index;
+    }
+
+    private HashReport own(long wanted) {
+        Divergence divergence = condition.now().divergence();
+        return new HashReport(
+                wanted,
+                checksums.lastApplied(),
+                condition.copiedAt(),
+                hasher.isHashing(),
+                hasher.latest(),
+                settings.levels().application(),
+                divergence == null ? null : divergence.toSend());
+    }
+
+    /** Continues a survey of a state that contains {@code earliest}, and returns its result when it ends. */
+    Optional<Evidence> step(long earliest) {
+        note(settings.self(), own(HashReport.NO_ANSWER));
+        List<NodeId> caughtUp = heard.entrySet().stream()
+                .filter(each -> each.getValue().lastApplied() >= Math.max(earliest, newestBefore))
+                .map(Map.Entry::getKey)
+                .toList();
+        newestBefore = newest;
+        newest =
+                heard.values().stream().mapToLong(HashReport::lastApplied).max().orElseThrow();
+        long reachedSoon = newest + 2 * Math.max(0, newest - newestBefore);
+        boolean isReady = caughtUp.contains(settings.self());
+        isWorking = !isReady || heard.values().stream().anyMatch(HashReport::isHashing);
+        heard.clear();
+
+        if (index != HashReport.ONLY_ANSWER) {
+            idleSteps = isWorking ? 0 : idleSteps + 1;
+            if (awaited.stream().allMatch(this::hasHashOf) || idleSteps > MAX_IDLE_STEPS) {
+                return end();
+            }
+            index = Math.min(index, reachedSoon); // the traffic may have stopped
+        } else if (isReady && caughtUp.size() > 1 && !(isBackingOff() && asked.containsAll(caughtUp))) {
+            begin(caughtUp, reachedSoon);
+        }
+        ask();
+        return Optional.empty();
+    }
+
+    private void begin(List<NodeId> members, long entry) {
+        awaited = members;
+        asked.addAll(members);
+        hashes.clear();
+        index = entry;
+        minIndex = checksums.lastApplied();
+        idleSteps = 0;
+        begunAt = clock.nanoTime();
+    }
+
+    private void ask() {
+        if (index != HashReport.ONLY_ANSWER && !hasHashOf(settings.self())) {
+            hasher.request(index);
+        }
+        if (peers.features() >= Levels.REVISED_RULES) { // earlier releases would log each message as unknown
+            peers.members().stream()
+                    .filter(member -> !hasHashOf(member))
+                    .forEach(member -> peers.send(member, own(index).encode()));
+        }
+    }
+
+    private Optional<Evidence> end() {
+        Map<NodeId, HashReport> complete = new TreeMap<>(hashes);
+        complete.keySet().removeIf(member -> !hasHashOf(member));
+        index = HashReport.ONLY_ANSWER;
+        pause = nextPause(pause);
+        dueAt = clock.nanoTime() + pause;
+        boolean hasPair = complete.containsKey(settings.self()) && complete.size() > 1;
+        return hasPair ? Optional.of(new Evidence(settings.self(), peers.configuration(), complete)) : Optional.empty();
+    }
+
+    /** The backoff after the last survey, in nanoseconds. It grows with the time that the survey has taken. */
+    long nextPause(long previous) {
+        long longest =
+                MAX_PAUSE_HEARTBEATS * settings.config().heartbeatInterval().toNanos();
+        return Math.min(longest, 2 * previous) + (clock.nanoTime() - begunAt);
+    }
+}

@@ -1,0 +1,263 @@
+package io.raftkit.runtime.divergence;
+
+import io.raftkit.consensus.Input;
+import io.raftkit.consensus.Message.ChecksumsResponse;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import io.raftkit.runtime.checksum.RunChecksums;
+import io.raftkit.runtime.checksum.StateDigest;
+import io.raftkit.runtime.checksum.StateHash;
+import io.raftkit.runtime.node.Inbox;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Outvoting;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.snapshot.StateHasher;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.Divergence;
+import io.raftkit.runtime.state.Divergence.Verdict;
+import io.raftkit.runtime.state.ReplicaCondition;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides what follows when this node's results have differed from those of other members. On the apply loop.
+ *
+ * <pre>
+ *   the states are               the node
+ *   proven equal                 is cleared, without a report
+ *   proven different             is outvoted
+ *   neither                      reports the difference, and hands over if its results were in the minority
+ * </pre>
+ */
+@NodeScope
+final class Suspicion {
+    private static final Logger LOG = LoggerFactory.getLogger(Suspicion.class);
+
+    /** A suspicion is reported after so many steps without evidence, and after the second number in any case. */
+    private static final int MAX_IDLE_STEPS = 25;
+
+    private static final int MAX_STEPS = 3_000;
+
+    private final NodeSettings settings;
+    private final RunChecksums checksums;
+    private final FirstStateComparison firstStates;
+    private final StateSurvey survey;
+    private final StateHasher hasher;
+    private final ConditionTracker condition;
+    private final Peers peers;
+    private final Inbox inbox;
+    private final EventLoop clock;
+
+    /** Members that began with less data do not count: this node may have the only copy of that data. */
+    private final Map<NodeId, Boolean> beganWithLess = new TreeMap<>();
+
+    private @Nullable DivergenceVote vote;
+    private String evidence = "";
+    private int steps;
+    private int idleSteps;
+
+    /** Results that differ harmlessly go on doing so. So each further suspicion waits longer for its survey. */
+    private long pause;
+
+    private long pausedUntil = Long.MIN_VALUE;
+
+    @Inject
+    Suspicion(
+            NodeSettings settings,
+            RunChecksums checksums,
+            FirstStateComparison firstStates,
+            StateSurvey survey,
+            StateHasher hasher,
+            ConditionTracker condition,
+            Peers peers,
+            Inbox inbox,
+            NodeLoops loops) {
+        this.settings = settings;
+        this.checksums = checksums;
+        this.firstStates = firstStates;
+        this.survey = survey;
+        this.hasher = hasher;
+        this.condition = condition;
+        this.peers = peers;
+        this.inbox = inbox;
+        this.clock = loops.apply();
+    }
+
+    /** A leader has named this node. Returns whether that begins a suspicion. */
+    boolean begin(ReplicaDifference difference) {
+        if (condition.now().divergence() != null) {
+            return false;
+        }
+        vote = null;
+        evidence = "";
+        steps = 0;
+        idleSteps = 0;
+        beganWithLess.clear();
+        survey.restart();
+        Verdict verdict = settings.outvoting() == Outvoting.NEVER ? Verdict.UNDECIDED : Verdict.SUSPECTED;
+        condition.differs(new Divergence(difference, verdict, List.of(), ""));
+        return true;
+    }
+
+    /** Whether {@link #step} has work, now or after a pause. Equal states also clear a node that is outvoted. */
+    boolean isOpen() {
+        return condition.now().divergence() != null && settings.outvoting() != Outvoting.NEVER;
+    }
+
+    /** The entry that a survey must cover; 0 if none is needed now. */
+    long entryToSurvey() {
+        Divergence open = condition.now().divergence();
+        return open != null && isOpen() && hasher.isSupported() && !isPaused()
+                ? open.difference().lastIndex()
+                : 0;
+    }
+
+    private boolean isPaused() {
+        return clock.nanoTime() < pausedUntil;
+    }
+
+    /** Whether this node may confirm the {@link DivergenceVote} of another member. */
+    boolean mayConfirm() {
+        ReplicaCondition now = condition.now();
+        return !isOpen() || (!now.isOutvoted() && now.majority().isEmpty() && (vote == null || !vote.isConfirming()));
+    }
+
+    void step() {
+        Divergence open = condition.now().divergence();
+        if (open == null || !isOpen() || isPaused()) {
+            return;
+        }
+        if (++steps % MAX_IDLE_STEPS == 0) {
+            condition.retrySaving();
+        }
+        if (peers.features() >= Levels.REVISED_RULES) {
+            peers.members().stream()
+                    .filter(this::needsFirstStateOf)
+                    .forEach(member -> peers.send(member, FirstStateComparison.REQUEST));
+        }
+        // After equal states, results alone no longer make the node hand over, until a survey has failed.
+        if (open.majority().isEmpty() && !open.isOutvoted() && (pause == 0 || open.isReported())) {
+            vote = vote == null ? new DivergenceVote(checksums, peers, open.difference()) : vote;
+            vote.round();
+        }
+        idleSteps += survey.isWorking() ? 0 : 1;
+        if (!hasher.isSupported()) {
+            evidence = "States on disk cannot be compared, so only the results are known to differ";
+            undecided(open, open.majority());
+        } else if (!open.isReported() && (idleSteps > MAX_IDLE_STEPS || steps > MAX_STEPS)) {
+            evidence = evidence.isEmpty()
+                    ? "The states could not be compared yet: the members must run RaftKit 0.5.0 or later"
+                            + " and capture their states"
+                    : evidence;
+            undecided(open, open.majority());
+        }
+    }
+
+    private boolean needsFirstStateOf(NodeId member) {
+        StateDigest ours = firstStates.ours();
+        return ours != null && ours.size() > 0 && !beganWithLess.containsKey(member);
+    }
+
+    void onFirstState(NodeId member, @Nullable StateDigest theirs) {
+        StateDigest ours = firstStates.ours();
+        beganWithLess.put(
+                member, ours != null && theirs != null && theirs.size() < ours.size() && ours.differsFrom(theirs));
+    }
+
+    private boolean counts(NodeId member) {
+        return !needsFirstStateOf(member) && !beganWithLess.getOrDefault(member, false);
+    }
+
+    void onChecksum(NodeId from, ChecksumsResponse response, long checksum) {
+        Divergence open = condition.now().divergence();
+        DivergenceVote running = vote;
+        if (open == null
+                || running == null
+                || open.isOutvoted()
+                || !open.majority().isEmpty()
+                || !counts(from)) {
+            return;
+        }
+        List<NodeId> majority = running.count(from, response, checksum);
+        if (running.acquits()) {
+            clear("a majority of the voters has the same results");
+        } else if (!majority.isEmpty() && open.isReported()) {
+            undecided(open, majority);
+        } else if (!majority.isEmpty()) {
+            decide(open, Verdict.SUSPECTED, majority);
+        }
+    }
+
+    /** Whether the evidence outvotes this node if its captures are repeatable. */
+    boolean dependsOnRepeatable(Evidence found) {
+        return entryToSurvey() > 0
+                && found.againstDeclaredState(this::counts).isEmpty()
+                && !found.againstCapture(this::counts).isEmpty();
+    }
+
+    void surveyed(Evidence found) {
+        Divergence open = condition.now().divergence();
+        if (open == null || entryToSurvey() == 0 || found.own().index() < entryToSurvey()) {
+            return;
+        }
+        if (found.provesEqual()) {
+            checksums.ignoreUpTo(found.own().index());
+            pause = survey.nextPause(pause);
+            pausedUntil = clock.nanoTime() + pause;
+            clear("the states are equal at entry " + found.own().index());
+            return;
+        }
+        List<NodeId> exactly = found.againstDeclaredState(this::counts);
+        List<NodeId> byCapture = found.againstCapture(this::counts);
+        evidence = found.describe();
+        if (!exactly.isEmpty()) {
+            decide(open, Verdict.WRONG, exactly);
+        } else if (!byCapture.isEmpty() && hasher.isRepeatable().orElse(false)) {
+            decide(open, Verdict.OUTVOTED, byCapture);
+        } else if (found.hasMismatch()) {
+            evidence += found.own().declared() == StateHash.NONE && found.own().strict() != StateHash.NONE
+                    ? ". Captures can also differ by their order, a date or compression"
+                    : "";
+            undecided(open, open.majority());
+        }
+    }
+
+    private void undecided(Divergence open, List<NodeId> majority) {
+        if (!open.isOutvoted()) {
+            boolean isEnough = settings.outvoting() == Outvoting.BY_RESULTS && !majority.isEmpty();
+            decide(open, isEnough ? Verdict.OUTVOTED : Verdict.UNDECIDED, majority);
+        }
+    }
+
+    private void decide(Divergence open, Verdict verdict, List<NodeId> majority) {
+        ReplicaDifference difference = Mismatch.isUndecided(open.difference()) && !majority.isEmpty()
+                ? new Mismatch(open.difference().lastIndex())
+                        .against(List.of(settings.self()), majority)
+                        .get(0)
+                : open.difference();
+        condition.differs(new Divergence(difference, verdict, majority, evidence));
+        if (open.majority().isEmpty() && !majority.isEmpty()) {
+            inbox.offer(new Input.HostChanged(settings.self())); // wakes a quiet leader, which hands over
+        }
+    }
+
+    private void clear(String reason) {
+        try {
+            condition.agrees();
+            LOG.info("{} does not differ from the other members: {}", settings, reason);
+        } catch (IOException e) {
+            vote = null; // so that the voters are asked again
+            LOG.info("{} cannot delete the note on its state: {}", settings, e.toString());
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package io.raftkit.runtime.state;
+
+import io.raftkit.error.DamagedStateException;
+import io.raftkit.error.StorageException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Outvoting;
+import io.raftkit.spi.SnapshotStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the {@link ReplicaCondition} of a node, and keeps its lasting part in the note of the snapshot store. Other
+ * classes ask {@link #now}, and keep no copies. Thread-safe: the lock orders the writes of the note.
+ */
+public final class ConditionTracker {
+    private static final Logger LOG = LoggerFactory.getLogger(ConditionTracker.class);
+
+    private final NodeSettings settings;
+    private final SnapshotStore store;
+    private final AtomicReference<ReplicaCondition> condition = new AtomicReference<>(ReplicaCondition.HEALTHY);
+
+    /** The last entry of the state or snapshot from which the node has started. */
+    private volatile long startIndex;
+
+    /** Earlier snapshots are of a state that was outvoted, or that an operator has discarded. */
+    private volatile long replacedAt;
+
+    /** Whether the store has returned the note that was last written; null if it was never written or found. */
+    private volatile @Nullable Boolean isNoteKept;
+
+    /** The last follower that has waited in vain for this node's snapshot. */
+    private volatile @Nullable NodeId denied;
+
+    private long copiedAt;
+    private boolean isDiscarded;
+
+    public ConditionTracker(NodeSettings settings, SnapshotStore store) {
+        this.settings = settings;
+        this.store = store;
+    }
+
+    public ReplicaCondition now() {
+        return condition.get();
+    }
+
+    /** Makes a transition that is not stored. */
+    public void change(UnaryOperator<ReplicaCondition> transition) {
+        condition.updateAndGet(transition);
+    }
+
+    /** Reads the note, before the node starts from its state or snapshot up to {@code index}. */
+    public synchronized void recover(long index) {
+        startIndex = index;
+        try {
+            Outvoted.in(settings.self(), store.note()).ifPresent(this::continueWith);
+        } catch (IOException e) {
+            throw new StorageException(settings + ": the note of its snapshot store cannot be read: " + e, e);
+        }
+        report().ifPresent(text -> LOG.error("{}", text));
+    }
+
+    private void continueWith(Outvoted marker) {
+        isNoteKept = true;
+        copiedAt = marker.copiedAt();
+        if (!marker.appliesTo(startIndex)) {
+            replacedAt = marker.replacedAt();
+        } else if (settings.outvoting() != Outvoting.NEVER) {
+            change(now -> now.differing(marker.divergence()));
+            if (marker.replacedAt() > 0) {
+                tryToSave(); // the node has fallen back to the wrong state, so its next snapshots are wrong too
+            }
+        } else if (settings.config().compareReplicas() && marker.divergence().isReported()) {
+            change(now ->
+                    now.differing(new Divergence(marker.difference(), Divergence.Verdict.UNDECIDED, List.of(), "")));
+        }
+    }
+
+    public long startIndex() {
+        return startIndex;
+    }
+
+    /** Records a suspicion, or what has been learned about it. */
+    public synchronized void differs(Divergence found) {
+        Divergence before = condition.getAndUpdate(now -> now.differing(found)).divergence();
+        if (settings.outvoting() != Outvoting.NEVER && !found.equals(before)) {
+            tryToSave();
+        }
+        if (before == null || before.verdict() != found.verdict()) {
+            report().ifPresent(text -> LOG.error("{}", text));
+        }
+    }
+
+    /** Ends the divergence, because the states are equal or an operator says so. */
+    public synchronized void agrees() throws IOException {
+        if (!store.note().isEmpty()) {
+            store.saveNote(replacedAt <= 1 && copiedAt == 0 ? Bytes.EMPTY : noteFor(null));
+        }
+        change(ReplicaCondition::agreeing);
+        denied = null;
+    }
+
+    /** Called before another member's snapshot enters the store, so that no restart takes it for the node's own. */
+    public synchronized void copying(Snapshot snapshot) {
+        copiedAt = Math.max(copiedAt, snapshot.index());
+        tryToSave();
+    }
+
+    /** The last entry that may have come in another member's snapshot; 0 if the node has applied all by itself. */
+    public synchronized long copiedAt() {
+        if (isNoteKept == null && startIndex > 0) {
+            tryToSave(); // a store that keeps no notes cannot tell where its snapshot came from
+        }
+        return Boolean.TRUE.equals(isNoteKept) ? copiedAt : Math.max(copiedAt, startIndex);
+    }
+
+    /** Writes the note again if that has failed, for example on a full disk. */
+    public synchronized void retrySaving() {
+        if (Boolean.FALSE.equals(isNoteKept)) {
+            tryToSave();
+        }
+    }
+
+    private void tryToSave() {
+        Bytes note = noteFor(settings.outvoting() == Outvoting.NEVER ? null : now().divergence());
+        try {
+            store.saveNote(note);
+            isNoteKept = store.note().equals(note);
+        } catch (IOException | RuntimeException e) {
+            if (!Boolean.FALSE.equals(isNoteKept)) {
+                LOG.warn("{} cannot store the note on its state", settings, e);
+            }
+            isNoteKept = false;
+        }
+    }
+
+    private Bytes noteFor(@Nullable Divergence divergence) {
+        return (divergence == null
+                        ? Outvoted.ofAgreeing(settings.self(), replacedAt, copiedAt)
+                        : new Outvoted(divergence, 0, copiedAt))
+                .encode();
+    }
+
+    /** Gives up a corrupt state that has caused a failure, if another member can replace it. Otherwise rethrows. */
+    public void surviveOrThrow(RuntimeException failure, Configuration configuration) {
+        boolean isOfDamage = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(DamagedStateException.class::isInstance);
+        if (!isOfDamage || now().damage() == null || configuration.members().size() < 2) {
+            throw failure;
+        }
+        change(ReplicaCondition::unusable);
+    }
+
+    /** Unless the state is corrupt, an operator has asked for the rebuild, and so considers the state wrong. */
+    public synchronized void rebuildBegins() {
+        change(ReplicaCondition::choosingSource);
+        isDiscarded = now().damage() == null;
+    }
+
+    public synchronized void rebuildEnds() {
+        change(ReplicaCondition::rebuildEnded);
+        isDiscarded = false;
+    }
+
+    /** The state is now that of a snapshot up to {@code index}, of another member or of this node. */
+    public synchronized void restored(long index, boolean isOfPeer) {
+        ReplicaCondition before =
+                condition.getAndUpdate(isOfPeer ? ReplicaCondition::replaced : ReplicaCondition::restored);
+        if (isOfPeer && (before.divergence() != null || isDiscarded)) {
+            replacedAt = before.isOutvoted() || isDiscarded ? index : replacedAt;
+            isDiscarded = false;
+            denied = null;
+            tryToSave(); // if this fails, the next start finds the old note, and compares the states again
+        }
+    }
+
+    /** Whether another member may get this snapshot. */
+    public boolean mayGive(Snapshot snapshot) {
+        return now().canSendSnapshot() && snapshot.index() >= replacedAt;
+    }
+
+    /** Notes the follower that waits for this node's snapshot; null if another node leads. */
+    public void deniedTo(@Nullable NodeId follower) {
+        denied = follower;
+    }
+
+    /** The divergence for an operator: the evidence, its consequences and the next step. Empty unless it is reported. */
+    public Optional<String> report() {
+        return Optional.ofNullable(now().divergence())
+                .filter(found -> found.isReported())
+                .map(found -> found.describe() + advice(found));
+    }
+
+    private String advice(Divergence found) {
+        if (settings.outvoting() == Outvoting.NEVER) {
+            return "";
+        }
+        String rebuild = command("rebuild " + settings.self());
+        if (!found.isOutvoted()) {
+            return ". " + settings + " stays ready. Compare the members' data. If it is equal, run "
+                    + command("accept --all")
+                    + (found.majority().isEmpty()
+                            ? "; otherwise follow \"Replicas differ\" in OPERATIONS.md"
+                            : "; if that of " + settings.self() + " is wrong, run " + rebuild);
+        }
+        String accept = command("accept " + settings.self());
+        NodeId waiting = denied;
+        return ". " + settings + " is outvoted, so it is not ready and gives no snapshot or backup"
+                + " (outvoteReplicas=false only reports). Copy its directory, fix the cause, and run " + rebuild
+                + "; if its data is right, run " + accept
+                + (Boolean.TRUE.equals(isNoteKept) && store.isDurable()
+                        ? ""
+                        : ". Its snapshot store has not kept this mark, so a restart forgets it")
+                + (waiting == null
+                        ? ""
+                        : ". " + waiting + " cannot catch up without its snapshot: start another member, or release"
+                                + " the snapshot with " + accept);
+    }
+
+    private String command(String arguments) {
+        return "'raftkit member " + arguments + (settings.limits().isShared() ? " --group " + settings.group() : "")
+                + "'";
+    }
+}

@@ -1,0 +1,59 @@
+package io.raftkit.runtime.state;
+
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import java.util.List;
+
+/**
+ * What is known about a replica whose results have differed from those of other members.
+ *
+ * @param difference the first mismatch of results
+ * @param majority the majority of the voters that agrees against the replica; empty if none is known
+ * @param evidence what the comparison of states has shown, for the operator; empty if nothing
+ */
+public record Divergence(ReplicaDifference difference, Verdict verdict, List<NodeId> majority, String evidence) {
+    /** Part of the protocol, because the released {@link ReplicaDifference} cannot get a field for it. */
+    private static final String UNCONFIRMED = "unconfirmed: ";
+
+    /** The names are stored. */
+    public enum Verdict {
+        /** The states are being compared. Nothing is reported yet. */
+        SUSPECTED,
+        /** The states prove nothing. The node reports the difference, and stays ready. */
+        UNDECIDED,
+        /** The node is not ready, and gives no snapshot or backup. */
+        OUTVOTED,
+        /** It is outvoted by the exact comparison of declared states, and also refuses linearizable reads. */
+        WRONG
+    }
+
+    public boolean isOutvoted() {
+        return verdict == Verdict.OUTVOTED || verdict == Verdict.WRONG;
+    }
+
+    /** Whether health and risks show it. */
+    public boolean isReported() {
+        return verdict != Verdict.SUSPECTED;
+    }
+
+    /** Whether the member that has sent this difference reports it. */
+    public static boolean isReported(ReplicaDifference sent) {
+        return !sent.description().startsWith(UNCONFIRMED);
+    }
+
+    /** The difference in the form in which other members get it. */
+    public ReplicaDifference toSend() {
+        return isReported()
+                ? difference
+                : new ReplicaDifference(
+                        difference.node(),
+                        difference.firstIndex(),
+                        difference.lastIndex(),
+                        UNCONFIRMED + difference.description());
+    }
+
+    /** The mismatch and the evidence. */
+    public String describe() {
+        return difference.description() + (evidence.isEmpty() ? "" : ". " + evidence);
+    }
+}
