@@ -1,6 +1,7 @@
 package io.raftkit.damage;
 
 import io.raftkit.error.DamagedStateException;
+import io.raftkit.machines.MachineStack;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.CorruptRecordException;
 import io.raftkit.model.Snapshot;
@@ -8,7 +9,6 @@ import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.Closeable;
 import java.io.IOException;
@@ -139,7 +139,7 @@ public final class StateDamage extends DamageRecord {
                 damage.of.store.close(); // the application's constructor may have failed after it opened the store
                 DurableFiles.write(request, Bytes.utf8(String.valueOf(damage.getMessage())));
                 StateMachine standIn = opener.get();
-                if (verifierOf(standIn).damage().isPresent()) {
+                if (MachineStack.of(standIn).verifier().damage().isPresent()) {
                     return standIn;
                 }
                 if (standIn instanceof AutoCloseable closeable) { // the node would take it for a new state
@@ -150,18 +150,6 @@ public final class StateDamage extends DamageRecord {
             }
             throw damage;
         }
-    }
-
-    /** The verifier of a state machine, or of one that it wraps: only one of them can have files. */
-    public static Verifier verifierOf(Object machine) {
-        if (machine instanceof Verifiable || !(machine instanceof StateMachine wrapper)) {
-            return Verifiable.of(machine);
-        }
-        return wrapper.wrappedStateMachines().stream()
-                .map(StateDamage::verifierOf)
-                .filter(verifier -> !verifier.equals(Verifier.NONE))
-                .findFirst()
-                .orElse(Verifier.NONE);
     }
 
     /** Leads {@link #open} to the store. */

@@ -1,10 +1,8 @@
 package io.raftkit.machines;
 
-import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.spi.TimerSource;
 import java.util.AbstractList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -32,19 +30,13 @@ public final class Parts extends AbstractList<StateMachine> implements RiskSourc
         return parts.stream().mapToInt(Part::since).max().orElse(0);
     }
 
-    /** The timers of each state machine in {@code machine} by its path of names, or else its own under "". */
-    public static Map<String, TimerSource<Bytes>> timersOf(StateMachine machine) {
-        if (!(machine.wrappedStateMachines() instanceof Parts named && named.owner.equals(machine))) {
-            return Map.of("", machine);
-        }
-        Map<String, TimerSource<Bytes>> timers = new LinkedHashMap<>();
-        for (Part part : named.parts) {
-            String name = part.address().name();
-            timersOf(part.machine())
-                    .forEach((inner, source) ->
-                            timers.put(inner.isEmpty() ? name : name + " > " + inner, part.addressed(source)));
-        }
-        return timers;
+    /** False for a wrapper that only returns the list of the {@code StateMachines} inside it. */
+    boolean belongTo(StateMachine machine) {
+        return owner.equals(machine);
+    }
+
+    List<Part> parts() {
+        return parts;
     }
 
     @Override

@@ -19,6 +19,8 @@ import java.util.function.Consumer;
  *
  * <p>Each node needs a new, empty object, also when it starts again: the node restores the latest snapshot, and applies
  * all later commands once more.
+ *
+ * <p>To wrap a state machine, extend {@link ForwardingStateMachine}.
  */
 public interface StateMachine extends TimerSource<Bytes> {
     /**

@@ -133,7 +133,7 @@ public final class EventReporter implements RiskSource {
 
     /** Reports that this leader has applied an entry of its term. */
     public void leaderReady(long term) {
-        if (!OptionalMethods.isInherited(listener, "leaderReady")) {
+        if (!Listeners.isInherited(listener, "leaderReady")) {
             callListener(() -> {
                 if (announcedTerm == term) { // otherwise the end of the leadership has overtaken this event
                     listener.leaderReady(term);

@@ -6,6 +6,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +36,21 @@ public final class Listeners implements InvocationHandler {
                 && Proxy.getInvocationHandler(listener) instanceof Listeners several) {
             return several.all.stream().allMatch(each -> ignore(each, event));
         }
-        return OptionalMethods.isInherited(listener, event);
+        return isInherited(listener, event);
+    }
+
+    /** Whether {@code target} has left the method with this name to the interface of RaftKit that declares it. */
+    static boolean isInherited(NodeListener target, String name) {
+        try {
+            return Stream.of(target.getClass().getMethods())
+                    .anyMatch(method -> method.getName().equals(name) && isOwnDefault(method));
+        } catch (NoClassDefFoundError e) {
+            return false; // a signature names an optional library that is absent
+        }
+    }
+
+    private static boolean isOwnDefault(Method method) {
+        return method.isDefault() && method.getDeclaringClass().getPackageName().startsWith("io.raftkit.");
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.raftkit.runtime.state;
 
-import io.raftkit.damage.StateDamage;
+import io.raftkit.machines.MachineStack;
 import io.raftkit.machines.Names;
 import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
@@ -10,7 +10,6 @@ import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateRows;
 import io.raftkit.spi.Verifier;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,25 +29,28 @@ public final class ApplicationState implements RiskSource {
     /** Commits the state; null if that is on the heap. */
     private final @Nullable DurableStateMachine durable;
 
-    /** The state machine, and all that it wraps at any depth. */
-    private final List<Object> layers = new ArrayList<>();
+    private final MachineStack stack;
 
-    /** Whether one of the layers wraps several state machines, of which a snapshot may lack some. */
-    private boolean hasParts;
+    /** The state machine, and all that it declares to wrap, at any depth. */
+    private final List<Object> layers;
 
     /** The parts of each {@code StateMachines} among the layers. */
-    private final List<Parts> named = new ArrayList<>();
-
-    /** Whether a layer reports no wrapped state machines, although it could have some. */
-    private boolean mayHideLayers;
+    private final List<Parts> named;
 
     private final Names names;
 
     private ApplicationState(StateMachine machine, @Nullable DurableStateMachine durable) {
         this.machine = machine;
         this.durable = durable;
-        addLayers(machine);
-        this.names = new Names(machine, named, mayHideLayers);
+        this.stack = MachineStack.of(machine);
+        if (durable == null && !stack.layers(DurableStateMachine.class).isEmpty()) {
+            throw new IllegalArgumentException(machine.getClass().getName() + " wraps a state machine that keeps its"
+                    + " state on disk, which would never be committed: let it implement DurableStateMachine,"
+                    + " or extend ForwardingDurableStateMachine");
+        }
+        this.layers = stack.layers(Object.class);
+        this.named = stack.named();
+        this.names = new Names(machine, named, stack.mayHideLayers());
     }
 
     /**
@@ -60,26 +62,9 @@ public final class ApplicationState implements RiskSource {
         return new ApplicationState(machine, machine instanceof DurableStateMachine durable ? durable : null);
     }
 
-    @SuppressWarnings("ReferenceEquality") // equal state machines may have different states
-    private void addLayers(Object layer) {
-        if (layers.stream().anyMatch(known -> known == layer)) {
-            throw new IllegalArgumentException("the same object of "
-                    + layer.getClass().getName() + " is used as two state machines: create a new object for each name");
-        }
-        if (durable == null && layer instanceof DurableStateMachine) {
-            throw new IllegalArgumentException(machine.getClass().getName() + " wraps a state machine that keeps its"
-                    + " state on disk, which would never be committed: let it implement DurableStateMachine");
-        }
-        layers.add(layer);
-        if (layer instanceof StateMachine wrapper) {
-            List<?> wrapped = wrapper.wrappedStateMachines();
-            hasParts |= wrapped.size() > 1;
-            mayHideLayers |= wrapped.isEmpty();
-            if (wrapped instanceof Parts parts) {
-                named.add(parts);
-            }
-            wrapped.forEach(this::addLayers);
-        }
+    /** The layers of the state machine. */
+    public MachineStack stack() {
+        return stack;
     }
 
     /** Applies commands, answers queries, and captures and restores snapshots. */
@@ -89,7 +74,7 @@ public final class ApplicationState implements RiskSource {
 
     /** Finds damage in the files of the state. */
     public Verifier verifier() {
-        return StateDamage.verifierOf(machine);
+        return stack.verifier();
     }
 
     /** The named state machines, or else the only one. */
@@ -104,10 +89,7 @@ public final class ApplicationState implements RiskSource {
 
     /** The layers that can list their rows. */
     public List<StateRows> listingRows() {
-        return layers.stream()
-                .filter(StateRows.class::isInstance)
-                .map(StateRows.class::cast)
-                .toList();
+        return stack.layers(StateRows.class);
     }
 
     /** Tells whether the state machine understands addresses. */
@@ -140,7 +122,7 @@ public final class ApplicationState implements RiskSource {
     public void claim(String node, boolean hasSnapshot) {
         String remedy = "create a new object for each node. If the Spring Boot starter has taken your bean, set"
                 + " raftkit.coordination.replicate-bean=false";
-        boolean keepsItsState = !hasSnapshot || isOnDisk() || hasParts;
+        boolean keepsItsState = !hasSnapshot || isOnDisk() || stack.hasSeveralParts();
         if (keepsItsState && layers.stream().anyMatch(UsedStateMachines::contains)) {
             throw new IllegalStateException(node + ": the state machine object holds the state of another node,"
                     + " to which this one would add its own: " + remedy);
@@ -177,9 +159,6 @@ public final class ApplicationState implements RiskSource {
 
     @Override
     public List<Risk> risks() {
-        return Stream.of(layers, named, List.of(names))
-                .flatMap(List::stream)
-                .flatMap(layer -> RiskSource.of(layer).stream())
-                .toList();
+        return Stream.concat(stack.risks().stream(), names.risks().stream()).toList();
     }
 }

@@ -1,7 +1,6 @@
 package io.raftkit.runtime.timer;
 
 import io.raftkit.consensus.RaftCore;
-import io.raftkit.machines.Parts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.TimedCommand;
@@ -72,13 +71,10 @@ public final class LeaderTimers {
         this.loops = loops;
         this.lifecycle = early.lifecycle();
         this.reporter = early.reporter();
-        Parts.timersOf(application.machine()).forEach((name, source) -> {
+        application.stack().timers().forEach((name, source) -> {
             String subject = (settings + ": the timers of the state machine " + name).strip();
             lanes.add(new TimerLane(subject, source, early.risks()));
         });
-        HiddenTimers.in(application.machine())
-                .forEach(hidden ->
-                        lanes.add(new TimerLane(settings + ": the timers of " + hidden.name(), hidden, early.risks())));
     }
 
     /** Notes a change of role or term. On the raft loop, after it was reported. */

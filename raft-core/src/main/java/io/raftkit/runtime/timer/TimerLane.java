@@ -67,9 +67,6 @@ final class TimerLane {
         }
         if (timer == null || timer.dueAt() > timeOfLog) {
             reset();
-        } else if (source instanceof HiddenTimers hidden) {
-            failed(hidden.problem(), null, now);
-            return null;
         }
         return timer;
     }

@@ -69,7 +69,7 @@ public final class OwnShapes {
     private Declaration describe(ApplicationState application, int version) {
         List<PartShapes> parts = new ArrayList<>();
         application.partsByName().forEach((name, part) -> {
-            List<Shaped> found = shapedIn(part).toList();
+            List<Shaped> found = application.stack().schemasIn(part);
             // Several in a user's wrapper have no names by which a later version could find them.
             Optional<Shaped> only = found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
             only.ifPresent(types -> layers.add(new Layer(name, parts.isEmpty(), types)));
@@ -79,15 +79,6 @@ public final class OwnShapes {
                     only.flatMap(Shaped::stateType).map(Described::shape).orElse(Bytes.EMPTY)));
         });
         return new Declaration(version, layers.isEmpty() ? List.of() : List.copyOf(parts));
-    }
-
-    private static Stream<Shaped> shapedIn(Object layer) {
-        if (layer instanceof Shaped types) {
-            return types.commandType().or(types::stateType).stream().map(any -> types);
-        }
-        return layer instanceof StateMachine wrapper
-                ? wrapper.wrappedStateMachines().stream().flatMap(OwnShapes::shapedIn)
-                : Stream.empty();
     }
 
     public Declaration declaration() {

@@ -22,10 +22,10 @@ record Layer(String packages, List<Layer> mayUse) {
     static final Layer DEPLOYMENT = layer("deployment..", MODEL, ERROR);
     static final Layer CONSENSUS = layer("consensus..", MODEL, ERROR);
     static final Layer SPI = layer("spi..", MODEL, ERROR, CONSENSUS);
-    static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI);
     static final Layer STORE = layer("store..", MODEL, ERROR, SPI);
     static final Layer SHAPES = layer("shapes..", MODEL, ERROR, SPI);
     static final Layer MACHINES = layer("machines..", MODEL, ERROR, SPI, SHAPES);
+    static final Layer DAMAGE = layer("damage..", MODEL, ERROR, SPI, MACHINES);
     static final Layer SESSION = layer("session..", MODEL, ERROR, SPI, MACHINES);
     static final Layer RUNTIME =
             layer("runtime..", DEPLOYMENT, MODEL, ERROR, CONSENSUS, SPI, DAMAGE, MACHINES, SHAPES, SESSION, LIBRARIES);

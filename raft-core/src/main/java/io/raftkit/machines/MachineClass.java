@@ -1,0 +1,91 @@
+package io.raftkit.machines;
+
+import io.raftkit.spi.TimerSource;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The reflection behind {@link MachineStack}: which optional methods the class of a state machine implements. A method
+ * is neither inherited nor overridden if that is unknown, as for a JDK proxy.
+ *
+ * @param optional the names of the default methods in its state machine interfaces, typed or not
+ */
+record MachineClass(Set<String> optional, Set<String> inherited, Set<String> overridden) {
+    private static final Set<String> PACKAGES = Set.of("io.raftkit.spi", "io.raftkit.typed");
+
+    private static final ClassValue<MachineClass> CACHE = new ClassValue<>() {
+        @Override
+        protected MachineClass computeValue(Class<?> type) {
+            // A generated subclass, such as a Spring proxy, overrides every method.
+            Class<?> parent = type.getSuperclass();
+            return analyze(parent != null && type.getName().contains("$$") ? parent : type);
+        }
+    };
+
+    static MachineClass of(Object machine) {
+        return CACHE.get(machine.getClass());
+    }
+
+    private static MachineClass analyze(Class<?> type) {
+        Set<String> optional = defaultsAmong(supertypesOf(type)
+                .filter(MachineClass::isMachineInterface)
+                .flatMap(each -> Stream.of(each.getMethods())));
+        try {
+            Set<String> inherited = defaultsAmong(Stream.of(type.getMethods()));
+            Set<String> overridden = new HashSet<>(optional);
+            overridden.removeAll(inherited);
+            return new MachineClass(optional, inherited, Proxy.isProxyClass(type) ? Set.of() : overridden);
+        } catch (NoClassDefFoundError e) { // a signature names an optional library that is absent
+            return new MachineClass(optional, Set.of(), Set.of());
+        }
+    }
+
+    private static Stream<Class<?>> supertypesOf(Class<?> type) {
+        List<Class<?>> parents = new ArrayList<>(List.of(type.getInterfaces()));
+        Class<?> superclass = type.getSuperclass();
+        if (superclass != null) {
+            parents.add(superclass);
+        }
+        return Stream.concat(parents.stream(), parents.stream().flatMap(MachineClass::supertypesOf));
+    }
+
+    private static Set<String> defaultsAmong(Stream<Method> methods) {
+        return methods.filter(method -> method.isDefault() && isMachineInterface(method.getDeclaringClass()))
+                .map(Method::getName)
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean isMachineInterface(Class<?> type) {
+        return type.isInterface()
+                && TimerSource.class.isAssignableFrom(type)
+                && PACKAGES.contains(type.getPackageName());
+    }
+
+    /** The state machines, typed or not, in the accessible fields of an object. */
+    static List<Object> machinesInFieldsOf(Object layer) {
+        List<Object> values = new ArrayList<>();
+        try {
+            for (Class<?> type = layer.getClass(); type != null; type = type.getSuperclass()) {
+                for (Field field : type.getDeclaredFields()) {
+                    if (TimerSource.class.isAssignableFrom(field.getType())
+                            && !Modifier.isStatic(field.getModifiers())
+                            && field.trySetAccessible()) {
+                        Optional.ofNullable(field.get(layer)).ifPresent(values::add);
+                    }
+                }
+            }
+        } catch (IllegalAccessException | NoClassDefFoundError e) {
+            // A field may have the type of an optional library that is absent. That must not fail the start.
+        }
+        return values;
+    }
+}

@@ -1,0 +1,249 @@
+package io.raftkit.machines;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
+import io.raftkit.shapes.Shaped;
+import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateRows;
+import io.raftkit.spi.TimerSource;
+import io.raftkit.spi.Verifiable;
+import io.raftkit.spi.Verifier;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The layers of an application's state machine: the outermost object, and everything that it wraps. Immutable.
+ *
+ * <p>A layer is <em>declared</em> if {@link StateMachine#wrappedStateMachines} leads to it from the outermost object.
+ * It is <em>hidden</em> if it was found through a field. Hidden layers serve only {@link #warnings} and {@link #risks}.
+ * They must never affect how an entry is applied, because reflection can succeed on one member and fail on another.
+ */
+public final class MachineStack implements RiskSource {
+    private static final String WRAPPED = "wrappedStateMachines";
+
+    /** The consequence of not delegating each optional method. */
+    private static final Map<String, String> CONSEQUENCES = Map.ofEntries(
+            Map.entry("captureQuery", "slow queries delay commands"),
+            Map.entry("check", "commands are not checked, and an upgrade may skip them"),
+            Map.entry("commitInterval", "the state is committed at the default interval"),
+            Map.entry("comparedPart", "harmless differences between results are reported"),
+            Map.entry("isBacklogFull", "changes can fill the heap during a commit"),
+            Map.entry("isCommitDue", "changes can fill the heap between commits"),
+            Map.entry("nextTimer", "timers never fire"),
+            Map.entry("sessionEnded", "ended sessions are ignored (guard the correction by an application version)"),
+            Map.entry("sizeBytes", "lagging followers need a snapshot sooner"),
+            Map.entry(WRAPPED, "the node cannot check the schemas, names or stored data behind the wrapper"));
+
+    /**
+     * One object of the application.
+     *
+     * @param declared its result of {@code wrappedStateMachines()}
+     * @param inner the layers directly inside it, declared or hidden
+     */
+    private record Layer(Object machine, List<?> declared, List<Layer> inner) {
+        Stream<Layer> descendants() {
+            return inner.stream().flatMap(layer -> Stream.concat(Stream.of(layer), layer.descendants()));
+        }
+    }
+
+    private final StateMachine outermost;
+    private final IdentityHashMap<Object, Layer> byMachine = new IdentityHashMap<>();
+    private final List<Layer> all = new ArrayList<>();
+    private final List<Layer> declared;
+
+    private MachineStack(StateMachine outermost) {
+        this.outermost = outermost;
+        // Declared layers come first, so that a field that refers to a sibling or parent does not count as wrapping.
+        addDeclared(add(outermost));
+        this.declared = List.copyOf(all);
+        declared.forEach(this::addHidden);
+    }
+
+    /**
+     * Finds the layers. Calls only {@link StateMachine#wrappedStateMachines}.
+     *
+     * @throws IllegalArgumentException if an object is declared twice
+     */
+    public static MachineStack of(StateMachine outermost) {
+        return new MachineStack(outermost);
+    }
+
+    private Layer add(Object machine) {
+        List<?> wrapped = machine instanceof StateMachine wrapper ? wrapper.wrappedStateMachines() : List.of();
+        Layer layer = new Layer(machine, wrapped, new ArrayList<>());
+        if (byMachine.put(machine, layer) != null) {
+            throw new IllegalArgumentException(
+                    "the same object of " + machine.getClass().getName()
+                            + " is used as two state machines: create a new object for each name");
+        }
+        all.add(layer);
+        return layer;
+    }
+
+    private void addDeclared(Layer wrapper) {
+        for (Object machine : wrapper.declared()) {
+            Layer layer = add(machine);
+            wrapper.inner().add(layer);
+            addDeclared(layer);
+        }
+    }
+
+    private void addHidden(Layer wrapper) {
+        List<?> wrapped =
+                wrapper.declared().isEmpty() ? MachineClass.machinesInFieldsOf(wrapper.machine()) : wrapper.declared();
+        for (Object machine : wrapped) {
+            if (!byMachine.containsKey(machine)) {
+                Layer layer = add(machine);
+                wrapper.inner().add(layer);
+                addHidden(layer);
+            }
+        }
+    }
+
+    private List<?> declaredBy(Object machine) {
+        return Objects.requireNonNull(byMachine.get(machine)).declared();
+    }
+
+    /** The declared layers of a type; each wrapper comes before its content. */
+    public <T> List<T> layers(Class<T> type) {
+        return declared.stream()
+                .map(Layer::machine)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
+    }
+
+    /** The parts of each declared {@code StateMachines}. */
+    public List<Parts> named() {
+        return declared.stream()
+                .map(Layer::declared)
+                .filter(Parts.class::isInstance)
+                .map(Parts.class::cast)
+                .toList();
+    }
+
+    /** Whether a layer declares several state machines, of which a snapshot may lack some. */
+    public boolean hasSeveralParts() {
+        return declared.stream().anyMatch(layer -> layer.declared().size() > 1);
+    }
+
+    /** Whether a layer declares no wrapped state machines, although it could have some. */
+    public boolean mayHideLayers() {
+        return layers(StateMachine.class).stream()
+                .anyMatch(machine -> declaredBy(machine).isEmpty());
+    }
+
+    /** The layers that know their schemas, in or below a declared layer. */
+    public List<Shaped> schemasIn(Object machine) {
+        return outermostIn(machine, Shaped.class)
+                .filter(MachineStack::hasSchema)
+                .toList();
+    }
+
+    private static boolean hasSchema(Object machine) {
+        return machine instanceof Shaped types
+                && types.commandType().or(types::stateType).isPresent();
+    }
+
+    /** The verifier of the state's files. Only one layer can have files. */
+    public Verifier verifier() {
+        return outermostIn(outermost, Verifiable.class)
+                .map(Verifiable::verifier)
+                .filter(verifier -> !verifier.equals(Verifier.NONE))
+                .findFirst()
+                .orElse(Verifier.NONE);
+    }
+
+    private <T> Stream<T> outermostIn(Object machine, Class<T> type) {
+        return type.isInstance(machine)
+                ? Stream.of(type.cast(machine))
+                : declaredBy(machine).stream().flatMap(inner -> outermostIn(inner, type));
+    }
+
+    /** The timers of each state machine by its path of names, which is empty if there are no names. */
+    public Map<String, TimerSource<Bytes>> timers() {
+        return timersOf(outermost);
+    }
+
+    private Map<String, TimerSource<Bytes>> timersOf(StateMachine machine) {
+        if (!(declaredBy(machine) instanceof Parts named && named.belongTo(machine))) {
+            return Map.of("", machine); // a wrapper is never bypassed, because it may change the commands
+        }
+        Map<String, TimerSource<Bytes>> timers = new LinkedHashMap<>();
+        for (Part part : named.parts()) {
+            String name = part.address().name();
+            timersOf(part.machine())
+                    .forEach((inner, source) ->
+                            timers.put(inner.isEmpty() ? name : name + " > " + inner, part.addressed(source)));
+        }
+        return timers;
+    }
+
+    /** The risks that the layers report, including hidden layers. */
+    @Override
+    public List<Risk> risks() {
+        return Stream.<Object>concat(
+                        all.stream().map(Layer::machine), all.stream().map(Layer::declared))
+                .flatMap(source -> RiskSource.of(source).stream())
+                .toList();
+    }
+
+    /** Describes each wrapper that fails to delegate a needed method. Each text follows the name of the node. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        for (Layer layer : all) {
+            List<String> omitted = omittedBy(layer);
+            if (!omitted.isEmpty()) {
+                warnings.add(warning(layer.machine(), omitted));
+            }
+        }
+        return warnings;
+    }
+
+    private static List<String> omittedBy(Layer wrapper) {
+        if (wrapper.inner().isEmpty()) {
+            return List.of();
+        }
+        return MachineClass.of(wrapper.machine()).inherited().stream()
+                .filter(method -> wrapper.descendants()
+                        .anyMatch(layer -> method.equals(WRAPPED)
+                                ? mustBeDeclared(layer, wrapper.machine())
+                                : needs(layer, method)))
+                .sorted()
+                .toList();
+    }
+
+    /** Only the innermost layer that can have a method counts: the layers around it are assumed to delegate. */
+    private static boolean needs(Layer layer, String method) {
+        return MachineClass.of(layer.machine()).overridden().contains(method)
+                && layer.inner().stream()
+                        .noneMatch(inner ->
+                                MachineClass.of(inner.machine()).optional().contains(method));
+    }
+
+    private static boolean mustBeDeclared(Layer hidden, Object wrapper) {
+        Object machine = hidden.machine();
+        return hasSchema(machine)
+                || (hidden.declared() instanceof Parts parts && parts.size() > 1)
+                || (machine instanceof Verifiable && !(wrapper instanceof Verifiable))
+                || (machine instanceof StateRows && !(wrapper instanceof StateRows));
+    }
+
+    private static String warning(Object wrapper, List<String> omitted) {
+        String consequences = omitted.stream()
+                .map(method -> CONSEQUENCES.getOrDefault(method, method + "() is never called"))
+                .collect(Collectors.joining("; "));
+        String remedy = wrapper instanceof StateMachine
+                ? "Override each method, or extend ForwardingStateMachine or ForwardingDurableStateMachine"
+                : "Override each method";
+        return "has an incomplete wrapper: " + wrapper.getClass().getName() + " must pass on "
+                + String.join("(), ", omitted) + "(). Until then, " + consequences + ". " + remedy;
+    }
+}
