@@ -17,6 +17,11 @@ import java.lang.reflect.Type;
  * optionals, arrays, collections, maps, and other classes that Jackson can read. Sets and maps keep their order. A
  * missing field is null, an empty optional, 0 or false. In a command, objects and arrays nest at most 100 deep.
  *
+ * <p>{@code Map.of}, {@code Set.of}, their {@code copyOf} and the unmodifiable collectors have a different order in
+ * each JVM. Except in commands, they are sorted by the text of their keys or elements; a class that is not a record
+ * needs a stable {@code toString()} for that. The order stays random in their {@code keySet()} and {@code values()},
+ * with your own serializer or {@code @JsonAnyGetter}, and if your mapper writes the class of the collection.
+ *
  * <p>Reflection over this class needs Jackson 2, so with only Jackson 3, do not make it a bean of Spring.
  *
  * <p>Methods of a record such as {@code isEmpty()} are written only if they have {@code @JsonProperty}, or if the

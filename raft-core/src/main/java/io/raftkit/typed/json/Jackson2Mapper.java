@@ -88,6 +88,7 @@ public final class Jackson2Mapper extends Mapper {
     Mapper with(Additions additions) {
         ObjectMapper copy =
                 new Copy(json).registerModule(new Jackson2Module(additions, json.getDeserializationConfig()));
+        Jackson2Order.addTo(copy);
         if (additions.isStrict()) {
             copy.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)

@@ -120,6 +120,7 @@ public final class Jackson3Mapper extends Mapper {
         copy.addModule(new Jackson3Module(additions, origin.deserializationConfig()))
                 .registerSubtypes(additions.types().subtypes())
                 .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+        Jackson3Order.addTo(copy);
         if (additions.isStrict()) {
             copy.enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
