@@ -19,4 +19,7 @@ module io.raftkit.client {
     exports io.raftkit.client.backup to
             io.raftkit.cli,
             io.raftkit.server;
+    exports io.raftkit.client.jobs to
+            io.raftkit.cli,
+            io.raftkit.server;
 }

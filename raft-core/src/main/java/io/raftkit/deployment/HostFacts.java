@@ -10,7 +10,7 @@ import java.util.List;
  * @param endpoint with its address for other hosts
  * @param zone empty if it names none
  * @param room how many more replicas it takes; 0 if its disk is full
- * @param growing its marks for {@link Unfinished}
+ * @param growing its marks for recovered groups that still lack voters
  */
 public record HostFacts(
         Endpoint endpoint,

@@ -1,11 +1,12 @@
 package io.raftkit.host;
 
-import static io.raftkit.host.VirtualHosts.endpoints;
+import static io.raftkit.fixtures.VirtualHosts.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftHost;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.HostLimits;

@@ -1,6 +1,6 @@
 package io.raftkit.host;
 
-import static io.raftkit.host.VirtualHosts.endpoints;
+import static io.raftkit.fixtures.VirtualHosts.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftHostBuilder;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemorySharedLog;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.GroupId;

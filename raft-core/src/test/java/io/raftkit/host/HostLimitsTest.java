@@ -8,6 +8,7 @@ import io.raftkit.RaftNode;
 import io.raftkit.error.EventsDroppedException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.HostLimits;
 import io.raftkit.model.RaftConfig;

@@ -3,6 +3,7 @@ package io.raftkit.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.NodeId;
 import java.time.Duration;
 import java.util.List;

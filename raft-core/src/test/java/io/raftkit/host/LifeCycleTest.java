@@ -1,7 +1,7 @@
 package io.raftkit.host;
 
-import static io.raftkit.host.VirtualHosts.endpoint;
-import static io.raftkit.host.VirtualHosts.endpoints;
+import static io.raftkit.fixtures.VirtualHosts.endpoint;
+import static io.raftkit.fixtures.VirtualHosts.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +9,7 @@ import io.raftkit.HostListener;
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;

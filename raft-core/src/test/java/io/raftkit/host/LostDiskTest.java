@@ -1,12 +1,13 @@
 package io.raftkit.host;
 
-import static io.raftkit.host.VirtualHosts.endpoint;
-import static io.raftkit.host.VirtualHosts.endpoints;
+import static io.raftkit.fixtures.VirtualHosts.endpoint;
+import static io.raftkit.fixtures.VirtualHosts.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemorySharedLog;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeHealth;

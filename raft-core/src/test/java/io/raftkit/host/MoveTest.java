@@ -1,7 +1,7 @@
 package io.raftkit.host;
 
-import static io.raftkit.host.VirtualHosts.endpoint;
-import static io.raftkit.host.VirtualHosts.endpoints;
+import static io.raftkit.fixtures.VirtualHosts.endpoint;
+import static io.raftkit.fixtures.VirtualHosts.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +10,7 @@ import io.raftkit.consensus.HostMessage.MoveResponse;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.DrainProgress;
 import io.raftkit.model.GroupId;

@@ -1,13 +1,14 @@
 package io.raftkit.host;
 
-import static io.raftkit.host.VirtualHosts.endpoint;
-import static io.raftkit.host.VirtualHosts.endpoints;
+import static io.raftkit.fixtures.VirtualHosts.endpoint;
+import static io.raftkit.fixtures.VirtualHosts.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftHost;
 import io.raftkit.error.StorageException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;

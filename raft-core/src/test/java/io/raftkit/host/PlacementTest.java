@@ -1,7 +1,7 @@
 package io.raftkit.host;
 
-import static io.raftkit.host.VirtualHosts.endpoint;
-import static io.raftkit.host.VirtualHosts.endpoints;
+import static io.raftkit.fixtures.VirtualHosts.endpoint;
+import static io.raftkit.fixtures.VirtualHosts.endpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,6 +13,7 @@ import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.Step;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftNode;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Configuration;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

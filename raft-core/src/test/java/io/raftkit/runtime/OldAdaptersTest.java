@@ -10,7 +10,7 @@ import io.raftkit.fixtures.Counter;
 import io.raftkit.fixtures.OldTransport;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
-import io.raftkit.host.VirtualHosts;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;

@@ -3,7 +3,7 @@ package io.raftkit.typed;
 import static io.raftkit.fixtures.VirtualCluster.ELECTION_TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkit.host.VirtualHosts;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import java.util.List;

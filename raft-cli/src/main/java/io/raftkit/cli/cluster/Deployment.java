@@ -1,9 +1,9 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.jobs.SurveyedGroup;
+import io.raftkit.client.jobs.Unfinished;
 import io.raftkit.deployment.ReplicaFacts;
-import io.raftkit.deployment.Survey;
-import io.raftkit.deployment.SurveyedGroup;
-import io.raftkit.deployment.Unfinished;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;

@@ -1,8 +1,8 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.deployment.DrainHost;
-import io.raftkit.deployment.Goal;
-import io.raftkit.deployment.Survey;
+import io.raftkit.client.jobs.DrainHost;
+import io.raftkit.client.jobs.Goal;
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.deployment.CreateGroups;
-import io.raftkit.deployment.RegrowGroups;
+import io.raftkit.client.jobs.CreateGroups;
+import io.raftkit.client.jobs.RegrowGroups;
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.deployment.ReplicaFacts;
-import io.raftkit.deployment.Survey;
-import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;

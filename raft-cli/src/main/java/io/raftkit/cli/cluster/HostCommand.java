@@ -1,9 +1,9 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.deployment.CleanHost;
-import io.raftkit.deployment.DrainHost;
-import io.raftkit.deployment.FillHost;
-import io.raftkit.deployment.ReplaceHosts;
+import io.raftkit.client.jobs.CleanHost;
+import io.raftkit.client.jobs.DrainHost;
+import io.raftkit.client.jobs.FillHost;
+import io.raftkit.client.jobs.ReplaceHosts;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.util.List;

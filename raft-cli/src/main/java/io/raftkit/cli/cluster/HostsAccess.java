@@ -1,8 +1,8 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.deployment.Hosts;
-import io.raftkit.deployment.Survey;
-import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.client.jobs.Hosts;
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.spi.SnapshotStream;

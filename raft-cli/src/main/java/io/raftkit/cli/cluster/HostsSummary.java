@@ -2,9 +2,9 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.deployment.HostFacts;
-import io.raftkit.deployment.Survey;
-import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;

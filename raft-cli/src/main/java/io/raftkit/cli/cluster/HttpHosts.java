@@ -1,10 +1,10 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkit.client.jobs.Hosts;
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.deployment.HostFacts;
-import io.raftkit.deployment.Hosts;
-import io.raftkit.deployment.Survey;
-import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;

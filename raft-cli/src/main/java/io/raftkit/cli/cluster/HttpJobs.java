@@ -1,9 +1,9 @@
 package io.raftkit.cli.cluster;
 
 import io.raftkit.client.admin.FailureCode;
-import io.raftkit.deployment.Hosts;
+import io.raftkit.client.jobs.Hosts;
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.deployment.Step;
-import io.raftkit.deployment.Survey;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.time.Duration;

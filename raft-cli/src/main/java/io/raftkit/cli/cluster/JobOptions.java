@@ -1,10 +1,10 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.deployment.Goal;
-import io.raftkit.deployment.Hosts;
-import io.raftkit.deployment.Job;
-import io.raftkit.deployment.Plan;
-import io.raftkit.deployment.Task;
+import io.raftkit.client.jobs.Goal;
+import io.raftkit.client.jobs.Hosts;
+import io.raftkit.client.jobs.Job;
+import io.raftkit.client.jobs.Plan;
+import io.raftkit.client.jobs.Task;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.Step;
-import io.raftkit.deployment.Survey;
-import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;

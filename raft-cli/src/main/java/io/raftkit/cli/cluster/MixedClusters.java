@@ -1,7 +1,7 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.deployment.ReplicaFacts;
-import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.ServerRole;
 import java.util.ArrayList;

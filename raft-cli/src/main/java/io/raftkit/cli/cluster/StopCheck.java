@@ -1,6 +1,6 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.deployment.Survey;
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;

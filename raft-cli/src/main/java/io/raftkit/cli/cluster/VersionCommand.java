@@ -1,6 +1,6 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.error.RaftException;
 import io.raftkit.server.setup.ErrorText;
 import java.io.IOException;

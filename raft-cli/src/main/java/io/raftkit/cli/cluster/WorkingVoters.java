@@ -1,8 +1,8 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.deployment.ReplicaFacts;
-import io.raftkit.deployment.Survey;
-import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;

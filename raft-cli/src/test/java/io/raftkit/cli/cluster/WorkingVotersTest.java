@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.client.HostReport;
 import io.raftkit.client.admin.EarlierHosts;
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.deployment.HostFacts;
-import io.raftkit.deployment.Survey;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;

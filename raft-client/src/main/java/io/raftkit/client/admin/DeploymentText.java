@@ -2,9 +2,9 @@ package io.raftkit.client.admin;
 
 import static java.util.Map.entry;
 
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.Step;
-import io.raftkit.deployment.Survey;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;

@@ -1,7 +1,7 @@
 package io.raftkit.client.admin;
 
-import io.raftkit.deployment.Hosts;
-import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.client.jobs.Hosts;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.spi.SnapshotStream;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.raftkit.client.admin;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
-import io.raftkit.deployment.Hosts;
+import io.raftkit.client.jobs.Hosts;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.raftkit.client.call;
 
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.backup.BackupReceiver;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Requests;
-import io.raftkit.deployment.SurveyedGroup;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ReadTimeoutException;

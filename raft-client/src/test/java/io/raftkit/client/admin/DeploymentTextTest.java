@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.client.HostReport;
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.protocol.Limits;
 import io.raftkit.deployment.HostContext;
 import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.deployment.Step;
-import io.raftkit.deployment.Survey;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
@@ -79,7 +79,7 @@ class DeploymentTextTest {
     /** Another release would read a renamed fact as 0 or false, and a recovery might choose the wrong survivor. */
     @ParameterizedTest
     @CsvSource({
-        "io.raftkit.deployment.Survey, hosts silent",
+        "io.raftkit.client.jobs.Survey, hosts silent",
         "io.raftkit.deployment.HostFacts, endpoint zone isDrained room replicas context growing",
         "io.raftkit.deployment.HostContext, version risks missing others",
         "io.raftkit.deployment.ReplicaFacts, group incarnation status problem cluster firstMembers lastTerm isSpare",

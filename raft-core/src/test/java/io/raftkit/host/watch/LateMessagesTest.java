@@ -7,7 +7,7 @@ import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.consensus.HostMessage;
 import io.raftkit.consensus.QuietMessage;
-import io.raftkit.host.VirtualHosts;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeHealth;
 import java.util.List;

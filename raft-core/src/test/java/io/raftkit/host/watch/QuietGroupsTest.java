@@ -11,7 +11,7 @@ import io.raftkit.Session;
 import io.raftkit.consensus.HostMessage;
 import io.raftkit.consensus.QuietMessage;
 import io.raftkit.fixtures.Text;
-import io.raftkit.host.VirtualHosts;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.host.watch.WatchedHosts.Sent;
 import io.raftkit.memory.MemoryLogStore;
 import io.raftkit.model.Bytes;

@@ -7,7 +7,7 @@ import io.raftkit.consensus.HostMessage;
 import io.raftkit.consensus.Message;
 import io.raftkit.fixtures.ForwardingLoop;
 import io.raftkit.fixtures.Text;
-import io.raftkit.host.VirtualHosts;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;

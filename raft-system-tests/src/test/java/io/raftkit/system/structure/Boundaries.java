@@ -93,6 +93,7 @@ public final class Boundaries {
                             "client.access.*",
                             "client.admin.*",
                             "client.backup.*",
+                            "client.jobs.*",
                             "transport.netty.tls.HttpsTrust",
                             "transport.netty.tls.TlsSecurity",
                             "transport.netty.wire.NettyLibrary",
@@ -102,6 +103,7 @@ public final class Boundaries {
                     Set.of(
                             "client.admin.*",
                             "client.backup.*",
+                            "client.jobs.*",
                             "damage.*",
                             "deployment.*",
                             "runtime.StoreCheck",

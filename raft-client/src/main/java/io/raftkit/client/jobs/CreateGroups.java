@@ -1,5 +1,7 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;

@@ -45,7 +45,7 @@ class JobsSimulationTest {
     private static JobsRun prepare(long seed) {
         return new JobsRun(
                 seed,
-                "mvn -pl raft-testkit -am test -Dtest=JobsSimulationTest"
+                "mvn -pl raft-system-tests -am test -Dtest=JobsSimulationTest"
                         + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.hostSeeds=1 -Draftkit.from=" + seed);
     }
 }

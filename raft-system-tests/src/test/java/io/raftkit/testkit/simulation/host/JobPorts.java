@@ -1,11 +1,11 @@
 package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.RaftHost;
+import io.raftkit.client.jobs.Hosts;
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.deployment.HostFacts;
-import io.raftkit.deployment.Hosts;
 import io.raftkit.deployment.LocalHost;
 import io.raftkit.deployment.Step;
-import io.raftkit.deployment.Survey;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.NodeId;

@@ -1,7 +1,10 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.Step;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;

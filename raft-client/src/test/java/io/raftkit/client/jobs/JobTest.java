@@ -1,8 +1,11 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.deployment.Lineage;
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.Step;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;

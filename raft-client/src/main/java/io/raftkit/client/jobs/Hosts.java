@@ -1,5 +1,6 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.Step;
 import io.raftkit.model.NodeId;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,8 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.Lineage;
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Configuration;

@@ -1,5 +1,6 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.HostFacts;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.NodeId;
 

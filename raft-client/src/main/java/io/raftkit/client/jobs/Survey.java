@@ -1,5 +1,7 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;

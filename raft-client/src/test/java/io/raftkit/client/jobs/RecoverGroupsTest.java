@@ -1,19 +1,13 @@
-package io.raftkit.host;
+package io.raftkit.client.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.RaftNode;
-import io.raftkit.deployment.CleanHost;
-import io.raftkit.deployment.Hosts;
-import io.raftkit.deployment.Job;
 import io.raftkit.deployment.LocalHost;
-import io.raftkit.deployment.RecoverGroups;
-import io.raftkit.deployment.RegrowGroups;
 import io.raftkit.deployment.Step;
-import io.raftkit.deployment.Survey;
-import io.raftkit.deployment.Unfinished;
 import io.raftkit.fixtures.Text;
+import io.raftkit.fixtures.VirtualHosts;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;

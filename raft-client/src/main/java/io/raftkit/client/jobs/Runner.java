@@ -1,4 +1,4 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;

@@ -1,5 +1,6 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.HostFacts;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;

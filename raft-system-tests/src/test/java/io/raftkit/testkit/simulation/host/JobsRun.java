@@ -1,12 +1,12 @@
 package io.raftkit.testkit.simulation.host;
 
-import io.raftkit.deployment.CleanHost;
-import io.raftkit.deployment.CreateGroups;
-import io.raftkit.deployment.DrainHost;
-import io.raftkit.deployment.FillHost;
-import io.raftkit.deployment.Goal;
-import io.raftkit.deployment.Job;
-import io.raftkit.deployment.ReplaceHosts;
+import io.raftkit.client.jobs.CleanHost;
+import io.raftkit.client.jobs.CreateGroups;
+import io.raftkit.client.jobs.DrainHost;
+import io.raftkit.client.jobs.FillHost;
+import io.raftkit.client.jobs.Goal;
+import io.raftkit.client.jobs.Job;
+import io.raftkit.client.jobs.ReplaceHosts;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Member;

@@ -1,5 +1,7 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.Lineage;
+import io.raftkit.deployment.Step;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;

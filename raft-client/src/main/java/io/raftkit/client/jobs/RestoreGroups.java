@@ -1,5 +1,8 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.Lineage;
+import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;

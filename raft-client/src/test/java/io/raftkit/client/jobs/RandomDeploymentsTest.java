@@ -1,4 +1,4 @@
-package io.raftkit.deployment;
+package io.raftkit.client.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
