@@ -31,6 +31,8 @@ class ReleasedApiIT {
                     .compare(archive(release.build(), module), archive(Build.CURRENT, module)));
         }
         api.removeIf(type -> type.getOldClass().isEmpty() || !Boundaries.isApi(type.getFullyQualifiedName()));
+        // Public in the class files of 0.3.0, but nested in an interface that no program could name.
+        api.removeIf(type -> type.getFullyQualifiedName().equals("io.raftkit.client.Served$Lone"));
         assertThat(api.size()).as("compared types").isGreaterThan(100);
 
         new OutputFilter(options).filter(api); // drops the members that users cannot call
