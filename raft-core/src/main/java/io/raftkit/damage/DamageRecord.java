@@ -9,7 +9,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -112,22 +111,12 @@ public abstract class DamageRecord implements Verifier {
     /** Creates a directory with all these files, or none: a full disk or a crash must not leave a part that counts. */
     public static void keepIn(Path target, Collection<Path> files) throws IOException {
         Path draft = target.resolveSibling(DRAFT);
-        deleteAll(draft);
-        Closeable cleanup = () -> deleteAll(draft);
+        FileTree.delete(draft);
+        Closeable cleanup = () -> FileTree.delete(draft);
         try (cleanup) {
             linkInto(draft, files);
             DurableFiles.rename(draft, target);
         }
-    }
-
-    /** Deletes a file, or a directory with its content, if it exists. */
-    public static void deleteAll(Path file) throws IOException {
-        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
-            for (Path entry : entriesOf(file)) {
-                deleteAll(entry);
-            }
-        }
-        Files.deleteIfExists(file);
     }
 
     private static void linkInto(Path target, Collection<Path> files) throws IOException {

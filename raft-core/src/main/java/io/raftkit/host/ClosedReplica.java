@@ -1,5 +1,6 @@
 package io.raftkit.host;
 
+import io.raftkit.damage.FileTree;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
@@ -86,17 +87,17 @@ public final class ClosedReplica {
             if (directory != null) {
                 Path aside = directory.setAside(replica.group(), replica.node().incarnation());
                 Path draft = aside.resolveSibling(aside.getFileName() + ".new");
-                HostDirectory.deleteAll(draft);
+                FileTree.delete(draft);
                 if (Files.exists(aside)) { // a crash came before the removal, and the node has run since
                     DurableFiles.rename(aside, draft);
-                    HostDirectory.deleteAll(draft);
+                    FileTree.delete(draft);
                 }
                 try {
                     DurableFiles.createDirectories(draft);
                     copy(log, snapshots, new HostDirectory(draft), loops.open("set-aside"));
                     DurableFiles.rename(draft, aside);
                 } finally {
-                    HostDirectory.deleteAll(draft);
+                    FileTree.delete(draft);
                 }
                 LOG.warn("{} keeps its superseded replica of group {} in {}", settings, replica.group(), aside);
             } else if (log.isDurable()) {

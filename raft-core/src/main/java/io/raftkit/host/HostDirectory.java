@@ -1,5 +1,6 @@
 package io.raftkit.host;
 
+import io.raftkit.damage.FileTree;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
@@ -15,9 +16,7 @@ import io.raftkit.spi.SnapshotStoreProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,7 +164,7 @@ public final class HostDirectory implements RiskSource {
             if (owner().equals(owner)) {
                 for (Path leftover : unknown) {
                     LOG.info("{} deletes {}, whose replica was removed", host, leftover);
-                    deleteAll(leftover);
+                    FileTree.delete(leftover);
                 }
             } else if (unknown.isEmpty()) {
                 DurableFiles.write(ownerFile, Bytes.utf8(String.join("\n", owner) + "\n"));
@@ -227,21 +226,10 @@ public final class HostDirectory implements RiskSource {
         Path directory = of(group, incarnation);
         try {
             firstMembers.delete(directory);
-            deleteAll(directory);
+            FileTree.delete(directory);
         } catch (IOException | UncheckedIOException e) {
             throw new StorageException(
                     "group " + group + " is removed, but " + directory + " stays until the host starts again: " + e, e);
-        }
-    }
-
-    /** Follows no links. */
-    static void deleteAll(Path directory) throws IOException {
-        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
         }
     }
 

@@ -1,12 +1,10 @@
 package io.raftkit.bench.cluster;
 
+import io.raftkit.damage.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * A new directory for the data of a benchmark. Closing it deletes it.
@@ -42,11 +40,8 @@ public final class ScratchDirectory implements AutoCloseable {
 
     /** Deletes a directory with its content. */
     public static void delete(Path path) {
-        try (Stream<Path> files = Files.walk(path)) {
-            List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-            for (Path file : deepestFirst) {
-                Files.delete(file);
-            }
+        try {
+            FileTree.delete(path);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + path, e);
         }

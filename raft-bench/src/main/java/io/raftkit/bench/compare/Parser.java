@@ -1,19 +1,15 @@
 package io.raftkit.bench.compare;
 
+import io.raftkit.server.setup.DurationFlag;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /** The rules of all command lines: the last value of a repeated option counts, and invalid input is one line. */
 public final class Parser {
-    /** Nine digits at most, which never overflow, even as minutes. */
-    private static final Pattern TIME = Pattern.compile("([0-9]{1,9})(ms|s|m)");
-
     /** Names, separated by commas. Unlike a list, they are replaced when their option is repeated. */
     record Names(List<String> all) {}
 
@@ -61,15 +57,8 @@ public final class Parser {
     }
 
     private static Duration time(String text) {
-        Matcher time = TIME.matcher(text);
-        if (!time.matches()) {
-            throw new TypeConversionException("expected a duration such as 300ms, 5s or 2m, not " + text);
-        }
-        long number = Long.parseLong(time.group(1));
-        return switch (time.group(2)) {
-            case "ms" -> Duration.ofMillis(number);
-            case "s" -> Duration.ofSeconds(number);
-            default -> Duration.ofMinutes(number);
-        };
+        return DurationFlag.parse(text)
+                .orElseThrow(
+                        () -> new TypeConversionException("expected a duration such as 300ms, 5s or 2m, not " + text));
     }
 }

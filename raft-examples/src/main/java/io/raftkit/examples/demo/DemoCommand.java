@@ -2,13 +2,11 @@ package io.raftkit.examples.demo;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.server.ui.LiveServer;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -78,7 +76,7 @@ public final class DemoCommand implements Callable<Integer> {
             if (keep) {
                 terminal.line("\nThe data is in " + home);
             } else {
-                delete(home);
+                ServerDirectory.delete(home);
             }
         }
     }
@@ -106,7 +104,7 @@ public final class DemoCommand implements Callable<Integer> {
         demo.close();
         try {
             if (!keep) {
-                delete(home);
+                ServerDirectory.delete(home);
             }
         } catch (IOException e) {
             LoggerFactory.getLogger(DemoCommand.class).warn("cannot delete {}: {}", home, e.getMessage());
@@ -133,24 +131,5 @@ public final class DemoCommand implements Callable<Integer> {
             }
         }
         return path;
-    }
-
-    private static void delete(Path root) throws IOException {
-        Files.walkFileTree(root, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException e) throws IOException {
-                if (e != null) {
-                    throw e;
-                }
-                Files.delete(directory);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }

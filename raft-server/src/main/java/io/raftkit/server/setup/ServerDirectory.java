@@ -1,5 +1,6 @@
 package io.raftkit.server.setup;
 
+import io.raftkit.damage.FileTree;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Endpoint;
@@ -18,7 +19,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -396,13 +396,7 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
 
     /** Deletes a directory recursively, if it exists. */
     public static void delete(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            try (Stream<Path> files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            }
-        }
+        FileTree.delete(directory);
     }
 
     private static DirectoryLock lock(Path path) throws IOException {

@@ -3,6 +3,7 @@ package io.raftkit.storage.rocksdb;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.raftkit.damage.DamageRecord;
+import io.raftkit.damage.FileTree;
 import io.raftkit.damage.StateDamage;
 import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
@@ -153,7 +154,7 @@ final class StoreDirectory implements Closeable {
             if (!other.equals(name)
                     && (DATABASE_NAME.matcher(other).matches()
                             || CHECKPOINT_NAME.matcher(other).matches())) {
-                DamageRecord.deleteAll(directory.resolve(other));
+                FileTree.delete(directory.resolve(other));
             }
         }
     }
@@ -253,7 +254,7 @@ final class StoreDirectory implements Closeable {
     /** Deletes a directory that is no longer needed, if possible. */
     static void discard(Path directory) {
         try {
-            DamageRecord.deleteAll(directory);
+            FileTree.delete(directory);
         } catch (IOException e) {
             LOG.debug("{} cannot be deleted now", directory, e);
         }

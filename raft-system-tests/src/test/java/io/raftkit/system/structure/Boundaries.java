@@ -134,7 +134,13 @@ public final class Boundaries {
                             "session.SessionRequest")),
             Map.entry(
                     "raft-bench",
-                    Set.of("consensus.Effect", "consensus.Input", "consensus.RaftCore", "consensus.RecoveredState")));
+                    Set.of(
+                            "consensus.Effect",
+                            "consensus.Input",
+                            "consensus.RaftCore",
+                            "consensus.RecoveredState",
+                            "damage.FileTree",
+                            "server.setup.DurationFlag")));
 
     /** Users implement it to benchmark their adapters. It is no part of a library, or of the joined Javadoc. */
     private static final String ADAPTER_FACTORY = "io.raftkit.bench.AdapterFactory";
