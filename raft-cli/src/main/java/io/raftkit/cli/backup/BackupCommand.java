@@ -6,7 +6,7 @@ import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.LostHosts;
 import io.raftkit.client.BackupSource;
-import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;

@@ -4,7 +4,7 @@ import io.raftkit.cli.cluster.Cluster;
 import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.LostHosts;
-import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;

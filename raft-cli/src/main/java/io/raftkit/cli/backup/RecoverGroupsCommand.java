@@ -3,7 +3,7 @@ package io.raftkit.cli.backup;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.JobOptions;
 import io.raftkit.cli.cluster.ServerOptions;
-import io.raftkit.deployment.RecoverGroups;
+import io.raftkit.client.jobs.RecoverGroups;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
 import io.raftkit.cli.cluster.Joining;
 import io.raftkit.cli.cluster.ServerOptions;
-import io.raftkit.deployment.SurveyedGroup;
+import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.setup.ErrorText;
