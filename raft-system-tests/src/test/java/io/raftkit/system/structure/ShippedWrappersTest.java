@@ -11,9 +11,11 @@ import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateRows;
+import io.raftkit.spi.TimerSource;
 import io.raftkit.spi.Transport;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.typed.TypedStateMachine;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +79,27 @@ class ShippedWrappersTest {
                         "ProtocolStateMachine",
                         "StateMachines");
         assertThat(dropped).isSubsetOf(EXCEPTIONS);
+    }
+
+    /** A node reports a risk for an optional method that a wrapper leaves to its interface. */
+    @Test
+    void everyWrapperOfAStateMachineOverridesEveryOptionalMethod() {
+        List<String> inherited = ArchitectureTest.OURS.stream()
+                .filter(type -> type.isAssignableTo(StateMachine.class) && holds(type, StateMachine.class))
+                .flatMap(type -> Stream.of(type.reflect().getMethods())
+                        .filter(Method::isDefault)
+                        .filter(method -> TimerSource.class.isAssignableFrom(method.getDeclaringClass()))
+                        .map(method -> type.getSimpleName() + "." + method.getName()))
+                .toList();
+
+        assertThat(inherited)
+                .containsExactlyInAnyOrder(
+                        // No node runs it.
+                        "CommittingStateMachine.wrappedStateMachines",
+                        // It wraps only states on the heap, which lack these methods.
+                        "StateInFile.commitInterval",
+                        "StateInFile.isBacklogFull",
+                        "StateInFile.sizeBytes");
     }
 
     private static boolean holds(JavaClass type, Class<?> port) {
