@@ -93,6 +93,7 @@ public final class Boundaries {
                             "client.access.*",
                             "client.admin.*",
                             "client.backup.*",
+                            "client.jobs.*",
                             "transport.netty.tls.HttpsTrust",
                             "transport.netty.tls.TlsSecurity",
                             "transport.netty.wire.NettyLibrary",
@@ -102,6 +103,7 @@ public final class Boundaries {
                     Set.of(
                             "client.admin.*",
                             "client.backup.*",
+                            "client.jobs.*",
                             "damage.*",
                             "deployment.*",
                             "runtime.StoreCheck",
@@ -132,7 +134,13 @@ public final class Boundaries {
                             "session.SessionRequest")),
             Map.entry(
                     "raft-bench",
-                    Set.of("consensus.Effect", "consensus.Input", "consensus.RaftCore", "consensus.RecoveredState")));
+                    Set.of(
+                            "consensus.Effect",
+                            "consensus.Input",
+                            "consensus.RaftCore",
+                            "consensus.RecoveredState",
+                            "damage.FileTree",
+                            "server.setup.DurationFlag")));
 
     /** Users implement it to benchmark their adapters. It is no part of a library, or of the joined Javadoc. */
     private static final String ADAPTER_FACTORY = "io.raftkit.bench.AdapterFactory";

@@ -1,0 +1,110 @@
+package io.raftkit.client.jobs;
+
+import io.raftkit.deployment.Lineage;
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * One cluster in a {@link Survey}. Several can have the same name.
+ *
+ * @param replicas those of the hosts that have answered, members or not
+ */
+public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, ReplicaFacts> replicas) {
+    /** The replica that leads in the highest term. It may have been deposed. */
+    public Optional<NodeId> leader() {
+        return statuses()
+                .filter(NodeStatus::isLeader)
+                .max(Comparator.comparingLong(NodeStatus::term))
+                .map(NodeStatus::id);
+    }
+
+    /** As the leader knows it, otherwise the latest of any replica; without members if none knows one. */
+    public Configuration configuration() {
+        return statuses()
+                .max(Comparator.comparingLong((NodeStatus each) -> each.isLeader() ? each.term() : -1)
+                        .thenComparingLong(NodeStatus::configurationIndex)
+                        .thenComparing(each -> !each.configuration().members().isEmpty()))
+                .map(NodeStatus::configuration)
+                .orElseGet(() -> new Configuration(cluster, List.of()));
+    }
+
+    /** Whether a leader of the latest term has committed the configuration, and that is not joint. */
+    boolean isSettled() {
+        Configuration configuration = configuration();
+        NodeStatus leader =
+                leader().map(id -> replicas.get(id)).map(ReplicaFacts::status).orElse(null);
+        return leader != null
+                && !configuration.isJoint()
+                && leader.commitIndex() >= leader.configurationIndex()
+                && statuses().noneMatch(each -> outdates(each, leader));
+    }
+
+    private static boolean outdates(NodeStatus other, NodeStatus leader) {
+        return (other.term() > leader.term() && leader.configuration().concerns(other.id()))
+                || (other.term() >= leader.term()
+                        && other.commitIndex() > leader.commitIndex()
+                        && !other.configuration()
+                                .members()
+                                .equals(leader.configuration().members()));
+    }
+
+    /** Whether this group was recovered or restored from the other. False both ways if the ids do not prove it. */
+    public boolean supersedes(SurveyedGroup other) {
+        return name.equals(other.name) && Lineage.supersedes(cluster, other.cluster);
+    }
+
+    /** Whether one of these groups has taken the place of this one, which may still have a leader. */
+    public boolean isSupersededAmong(List<SurveyedGroup> groups) {
+        return groups.stream().anyMatch(other -> other.supersedes(this));
+    }
+
+    /** The remedy for clusters of one name, of which none supersedes the others. */
+    public static String adviceForRivals(String name) {
+        return "Each may have writes that the others lack: first save each with 'raftkit backup FILE --group " + name
+                + " --host HOST'. Keep one, and delete each other replica with 'raftkit group remove " + name
+                + " --host HOST --yes'";
+    }
+
+    /** The sorted members of the {@link #configuration}. */
+    public List<NodeId> members() {
+        return configuration().endpoints().stream().map(Endpoint::id).sorted().toList();
+    }
+
+    /** The {@link #leader}, or else the one that a replica follows, whose host has not answered. */
+    public Optional<NodeId> knownLeader() {
+        return leader().or(() ->
+                statuses().map(NodeStatus::leader).filter(Objects::nonNull).findFirst());
+    }
+
+    /** The hosts with a replica, those first that most likely can serve. */
+    public List<NodeId> hosts() {
+        NodeId leader = leader().orElse(null);
+        return replicas.keySet().stream()
+                .sorted(Comparator.comparing((NodeId id) -> !id.equals(leader))
+                        .thenComparing(id -> !Objects.requireNonNull(replicas.get(id))
+                                .problem()
+                                .isEmpty()))
+                .toList();
+    }
+
+    private Stream<NodeStatus> statuses() {
+        return replicas.values().stream().map(ReplicaFacts::status).filter(Objects::nonNull);
+    }
+
+    /** Whether the host's replica is a spare that works, so that no command should wait for its vote. */
+    public boolean hasSpareOn(NodeId host) {
+        ReplicaFacts replica = replicas.get(host);
+        return replica != null && replica.isSpare() && replica.problem().isEmpty();
+    }
+}
