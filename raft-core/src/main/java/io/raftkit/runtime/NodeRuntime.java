@@ -144,7 +144,7 @@ public final class NodeRuntime implements AutoCloseable {
             warnOfSetup("will refuse some commands: " + commandLimit);
         }
         ports.durability().warning().ifPresent(this::warnOfSetup);
-        HiddenCaptures.warningsFor(ports.application().machine()).forEach(this::warnOfSetup);
+        ports.application().stack().warnings().forEach(this::warnOfSetup);
         try {
             // Recover from the stores: nothing is sent or received yet.
             ApplicationState application = ports.application();

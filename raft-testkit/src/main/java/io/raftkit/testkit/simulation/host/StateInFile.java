@@ -85,6 +85,16 @@ public final class StateInFile implements DurableStateMachine {
     }
 
     @Override
+    public void sessionEnded(ApplyContext context, long session) {
+        machine.sessionEnded(context, session);
+    }
+
+    @Override
+    public Bytes comparedPart(Bytes command, Bytes result) {
+        return machine.comparedPart(command, result);
+    }
+
+    @Override
     public List<?> wrappedStateMachines() {
         return List.of(machine);
     }
