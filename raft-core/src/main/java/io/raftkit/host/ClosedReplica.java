@@ -7,7 +7,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.ThreadEventLoops;
-import io.raftkit.runtime.identity.MarkedLog;
+import io.raftkit.runtime.startup.MarkedLog;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.EventLoop;

@@ -1,7 +1,7 @@
 package io.raftkit.host;
 
 import io.raftkit.model.Bytes;
-import io.raftkit.runtime.identity.LogBinding;
+import io.raftkit.runtime.startup.LogBinding;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.PrivateFiles;
 import io.raftkit.store.SharedSync;

@@ -5,7 +5,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Risk;
-import io.raftkit.runtime.identity.LogBinding;
+import io.raftkit.runtime.startup.LogBinding;
 import io.raftkit.spi.DurableFiles;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;

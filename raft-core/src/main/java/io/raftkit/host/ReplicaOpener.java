@@ -8,7 +8,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.runtime.NodeRuntime;
-import io.raftkit.runtime.identity.MarkedLog;
+import io.raftkit.runtime.startup.MarkedLog;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.spi.SnapshotStore;

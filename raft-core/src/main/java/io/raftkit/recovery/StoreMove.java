@@ -7,7 +7,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
-import io.raftkit.runtime.identity.LogMark;
+import io.raftkit.runtime.startup.LogMark;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import java.io.IOException;

@@ -4,6 +4,7 @@ import io.raftkit.consensus.Founding;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.spi.Transport;
 import java.time.Duration;
 import java.util.Optional;

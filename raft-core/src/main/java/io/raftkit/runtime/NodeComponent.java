@@ -22,6 +22,7 @@ import io.raftkit.runtime.request.StartedNode;
 import io.raftkit.runtime.session.StateOwner;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
+import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.runtime.timer.LeaderTimers;
 import java.util.concurrent.CompletableFuture;

@@ -9,6 +9,7 @@ import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.request.PendingReads;
+import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.RiskSource;
 import jakarta.inject.Inject;

@@ -10,6 +10,8 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.startup.NodePorts;
+import io.raftkit.runtime.startup.StartingPoint;
 import io.raftkit.runtime.version.Declarations;
 import io.raftkit.runtime.version.OwnShapes;
 import io.raftkit.runtime.version.Rollout;

@@ -10,7 +10,7 @@ import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
-import io.raftkit.runtime.StoreCheck;
+import io.raftkit.runtime.startup.StoreCheck;
 import io.raftkit.runtime.state.Outvoted;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ErrorText;

@@ -25,7 +25,7 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.recovery.Stores;
-import io.raftkit.runtime.identity.MarkedLog;
+import io.raftkit.runtime.startup.MarkedLog;
 import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;

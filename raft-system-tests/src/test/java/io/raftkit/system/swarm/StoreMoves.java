@@ -6,7 +6,7 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.recovery.Stores;
-import io.raftkit.runtime.identity.LogMark;
+import io.raftkit.runtime.startup.LogMark;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
 import io.raftkit.testkit.simulation.environment.MachineFaults;

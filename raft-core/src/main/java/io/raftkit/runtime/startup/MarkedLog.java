@@ -1,4 +1,4 @@
-package io.raftkit.runtime.identity;
+package io.raftkit.runtime.startup;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.HardState;

@@ -1,4 +1,4 @@
-package io.raftkit.runtime.identity;
+package io.raftkit.runtime.startup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.startup;
 
 import io.raftkit.damage.StateDamage;
 import io.raftkit.error.DamagedStateException;

@@ -1,6 +1,5 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.startup;
 
-import io.raftkit.runtime.identity.MarkedLog;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.snapshot.SnapshotSchedule;
 import io.raftkit.runtime.state.ApplicationState;
