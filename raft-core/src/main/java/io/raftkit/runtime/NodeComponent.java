@@ -8,15 +8,21 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
-import io.raftkit.runtime.apply.StateRebuild;
-import io.raftkit.runtime.apply.VersionDeclarer;
 import io.raftkit.runtime.checksum.FirstState;
 import io.raftkit.runtime.divergence.ReplicaComparison;
+import io.raftkit.runtime.health.Gauges;
+import io.raftkit.runtime.health.HealthCheck;
+import io.raftkit.runtime.health.RiskCheck;
+import io.raftkit.runtime.membership.ClientAddresses;
+import io.raftkit.runtime.membership.OtherClusters;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.node.Thresholds;
+import io.raftkit.runtime.repair.DamageWatch;
+import io.raftkit.runtime.repair.StateRebuild;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.StartedNode;
 import io.raftkit.runtime.session.StateOwner;
@@ -25,6 +31,9 @@ import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.timer.LeaderTimers;
+import io.raftkit.runtime.upgrade.ShapeCheck;
+import io.raftkit.runtime.upgrade.VersionCheck;
+import io.raftkit.runtime.upgrade.VersionDeclarer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -105,6 +114,7 @@ interface NodeComponent extends StartedNode {
                 @BindsInstance StateOwner owner,
                 @BindsInstance ConditionTracker condition,
                 @BindsInstance ClientRequests requests,
-                @BindsInstance RaftCore core);
+                @BindsInstance RaftCore core,
+                @BindsInstance Thresholds thresholds);
     }
 }

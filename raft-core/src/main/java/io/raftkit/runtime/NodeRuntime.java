@@ -12,11 +12,13 @@ import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.membership.Listening;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Thresholds;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.CommandCheck;
 import io.raftkit.runtime.request.CommandLimit;
@@ -176,7 +178,7 @@ public final class NodeRuntime implements AutoCloseable {
             // Create the other parts, which has no effects.
             StateOwner owner = new StateOwner(settings.group(), settings.self(), log.incarnation());
             NodeComponent wired = DaggerNodeComponent.factory()
-                    .create(ports, early, settings, loops, log, owner, condition, requests, core);
+                    .create(ports, early, settings, loops, log, owner, condition, requests, core, thresholds());
             wired.shapeCheck().run(start, wired.status().configuration());
             wired.versionDeclarer().start(wired.status().configuration());
             early.lifecycle().onFailure(cause -> failed(wired, cause));
@@ -245,7 +247,7 @@ public final class NodeRuntime implements AutoCloseable {
             core.rejoinAfterRemoval();
         }
         core.use(settings.memberPolicy());
-        core.divideThresholds(SkippingLoops.thresholdDivisorOf(ports.loops()));
+        core.divideThresholds(thresholds().divisor());
         start.requireSource(core.status(0).configuration().members().size() > 1);
         return core;
     }
@@ -262,6 +264,10 @@ public final class NodeRuntime implements AutoCloseable {
         wired.versionCheck().check(recovered.configuration());
         early.reporter().recovered(recovered);
         ports.hosting().watch().start(wired.messageDispatcher());
+    }
+
+    private Thresholds thresholds() {
+        return new Thresholds(SkippingLoops.thresholdDivisorOf(ports.loops()));
     }
 
     private int featuresInUse() {

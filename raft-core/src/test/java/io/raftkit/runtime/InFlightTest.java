@@ -27,6 +27,7 @@ import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.replication.Replicator;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
 import java.util.ArrayList;

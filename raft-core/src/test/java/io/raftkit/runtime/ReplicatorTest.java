@@ -17,6 +17,7 @@ import io.raftkit.runtime.node.NodeLog;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.replication.Replicator;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 

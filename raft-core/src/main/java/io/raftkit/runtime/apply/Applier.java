@@ -129,7 +129,7 @@ public final class Applier {
     }
 
     /** Sets the task that follows each batch and each snapshot that is restored. */
-    void afterApplying(Runnable task) {
+    public void afterApplying(Runnable task) {
         afterApplying = task;
     }
 
@@ -139,7 +139,7 @@ public final class Applier {
     }
 
     /** Sets the task that fetches a snapshot in place of entries. Applying is paused until that ends. */
-    void onFetch(Consumer<ReplayGuard.Fetch> task) {
+    public void onFetch(Consumer<ReplayGuard.Fetch> task) {
         onFetch = task;
     }
 
@@ -154,7 +154,7 @@ public final class Applier {
         schedule();
     }
 
-    void schedule() {
+    public void schedule() {
         if (isScheduled.compareAndSet(false, true)) {
             scheduledAt = measurements.isObserved() ? loops.apply().nanoTime() : 0;
             loops.apply().execute(lifecycle.guard(this::applyBatch));
@@ -378,27 +378,27 @@ public final class Applier {
     }
 
     /** Whether this node has the entries of a snapshot durably, and knows that they are committed. */
-    boolean isInLog(Snapshot snapshot) {
+    public boolean isInLog(Snapshot snapshot) {
         return snapshot.index() <= commitIndex && committer.isLogDurableTo(snapshot.index());
     }
 
     /** The last entry of the state, or of a stored snapshot if that is later. */
-    long newestOwnIndex() {
+    public long newestOwnIndex() {
         return Math.max(
                 Math.max(lastApplied, condition.startIndex()),
                 restorer.latest().map(Snapshot::index).orElse(0L));
     }
 
-    long commitIndex() {
+    public long commitIndex() {
         return commitIndex;
     }
 
-    boolean isWritingSnapshot() {
+    public boolean isWritingSnapshot() {
         return snapshotTaker.isWriting();
     }
 
     /** Restores a member's snapshot, unless the leader's later one has come first, and reports the success. */
-    void rebuild(Snapshot snapshot, Consumer<Boolean> done) {
+    public void rebuild(Snapshot snapshot, Consumer<Boolean> done) {
         committer.whenIdle(() -> done.accept(snapshot.index() < lastApplied || replaceState(snapshot, true)));
     }
 

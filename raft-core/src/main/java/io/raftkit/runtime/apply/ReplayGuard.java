@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 @NodeScope
-final class ReplayGuard {
+public final class ReplayGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayGuard.class);
 
     /** What to do with the next entries. */
@@ -54,7 +54,7 @@ final class ReplayGuard {
     record Apply(int count) implements Decision {}
 
     /** Another member's snapshot should replace them; with {@code acceptsStored}, any that is ahead of the state. */
-    record Fetch(boolean isRequired, boolean acceptsStored) implements Decision {}
+    public record Fetch(boolean isRequired, boolean acceptsStored) implements Decision {}
 
     record Stop(String reason) implements Decision {}
 
@@ -115,7 +115,7 @@ final class ReplayGuard {
     }
 
     /** Whether entries were applied for lack of a source. A snapshot would keep a mended version from replaying them. */
-    boolean hasWaived() {
+    public boolean hasWaived() {
         return waivedIndex > 0;
     }
 

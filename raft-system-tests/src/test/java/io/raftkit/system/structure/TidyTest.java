@@ -100,8 +100,8 @@ class TidyTest {
                 .hasSize(1);
         assertThat(complaints("AIT.java", sleep)).isEmpty();
         String clock = "/** System.nanoTime() */\nlong now = System.nanoTime();\n";
-        assertThat(complaints("raft-core/src/main/java/io/raftkit/runtime/Replicator.java", clock))
-                .containsExactly("raft-core/src/main/java/io/raftkit/runtime/Replicator.java:2: "
+        assertThat(complaints("raft-core/src/main/java/io/raftkit/runtime/replication/Replicator.java", clock))
+                .containsExactly("raft-core/src/main/java/io/raftkit/runtime/replication/Replicator.java:2: "
                         + "reads the clock: use the time of an EventLoop");
         assertThat(complaints("raft-core/src/main/java/io/raftkit/runtime/ThreadEventLoops.java", clock))
                 .isEmpty();

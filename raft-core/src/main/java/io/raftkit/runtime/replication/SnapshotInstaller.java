@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.replication;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Input;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 @NodeScope
-final class SnapshotInstaller {
+public final class SnapshotInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
 
     private final Durability durability;
@@ -51,7 +51,7 @@ final class SnapshotInstaller {
     }
 
     /** Fetches the snapshot that the leader offers, or refuses it. The leader repeats the offer with each heartbeat. */
-    void onOffer(Effect.FetchSnapshot offer, NodeStatus status) {
+    public void onOffer(Effect.FetchSnapshot offer, NodeStatus status) {
         if (!durability.keepsWholeLog()) {
             receiver.onOffer(offer);
             return;
@@ -64,7 +64,7 @@ final class SnapshotInstaller {
 
     /** Why this node cannot catch up; null if it has refused no snapshot, or got the entries since. From any thread. */
     @Nullable
-    String refusal(NodeStatus status) {
+    public String refusal(NodeStatus status) {
         Effect.FetchSnapshot offer = refused;
         return offer != null && status.commitIndex() < offer.message().firstIndex() - 1 ? describe(offer) : null;
     }
@@ -80,7 +80,7 @@ final class SnapshotInstaller {
      * Whether the core must not see this input yet, because only the state on disk can make the snapshot durable. The
      * input returns to the inbox when the state is committed.
      */
-    boolean postpones(Input.SnapshotReceived received) {
+    public boolean postpones(Input.SnapshotReceived received) {
         long index = received.snapshot().index();
         if (!durability.logOutlastsSnapshots() || applier.lastApplied() >= index) {
             return false;
@@ -93,7 +93,7 @@ final class SnapshotInstaller {
     }
 
     /** The last applied entry, without those of a snapshot that the core does not know yet. From any thread. */
-    long lastApplied(NodeStatus ofCore) {
+    public long lastApplied(NodeStatus ofCore) {
         long applied = applier.lastApplied();
         return restoring > ofCore.commitIndex() ? Math.min(applied, ofCore.commitIndex()) : applied;
     }

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.replication;
 
 import io.raftkit.consensus.Effect;
 import io.raftkit.consensus.Message;
@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
  * to this follower was restarted meanwhile. All methods run on the raft loop.
  */
 @NodeScope
-final class Replicator {
+public final class Replicator {
     /** A range of the log, of which the entries up to {@code previous} are sent. */
     private record Range(Effect.Replicate effect, LogId previous) {
         boolean isDone() {
@@ -94,7 +94,7 @@ final class Replicator {
     private final Measurements measurements;
 
     @Inject
-    Replicator(
+    public Replicator(
             NodeLog log,
             NodeLoops loops,
             NodeSettings settings,
@@ -110,7 +110,7 @@ final class Replicator {
     }
 
     /** Sends a range, after those that are not sent yet; an empty range is a heartbeat and sent at once. */
-    void replicate(Effect.Replicate effect) {
+    public void replicate(Effect.Replicate effect) {
         if (effect.previous().equals(effect.last())) {
             send(effect, effect.previous(), List.of());
             return;
@@ -130,7 +130,7 @@ final class Replicator {
      *
      * @param diskMicros how long its disk took for them
      */
-    void acknowledged(NodeId from, long index, long diskMicros) {
+    public void acknowledged(NodeId from, long index, long diskMicros) {
         SendWindow window = windows.get(from);
         if (window == null) {
             return;
@@ -160,7 +160,7 @@ final class Replicator {
      * timeout. {@link Long#MAX_VALUE} if there are none. Entries that a silent one has not answered for that time no
      * longer count against the host's limit: it may have been removed, while its host serves other groups.
      */
-    long acknowledgedByActiveFollowers() {
+    public long acknowledgedByActiveFollowers() {
         long timeout = settings.config().electionTimeout().toNanos();
         long now = now();
         long acknowledged = Long.MAX_VALUE;
@@ -180,7 +180,7 @@ final class Replicator {
     }
 
     /** Drops all ranges because this node no longer leads the term. */
-    void stop() {
+    public void stop() {
         for (SendWindow window : windows.values()) {
             window.restart(0);
             settings.limits().close(window.budget);

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.health;
 
 import io.raftkit.consensus.HostBeats;
 import io.raftkit.consensus.RaftCore;
@@ -36,7 +36,7 @@ import java.util.Set;
 
 /** Reads {@link NodeGauges}. Values that belong to the raft loop are as of the last heartbeat. */
 @NodeScope
-final class Gauges {
+public final class Gauges {
     /** A voter that is silent or behind for this many election timeouts cannot stand in for another one. */
     private static final int TIMEOUTS_UNTIL_UNFIT = 2;
 
@@ -89,17 +89,17 @@ final class Gauges {
     }
 
     /** Notes entries that are appended to the log, on the raft loop. */
-    void appended(List<LogEntry> entries) {
+    public void appended(List<LogEntry> entries) {
         growth.appended(entries);
     }
 
     /** Notes that the log of a quiet group has not grown, so that the next entries do not look old. */
-    void unchangedUntil(long now, long lastIndex) {
+    public void unchangedUntil(long now, long lastIndex) {
         growth.sample(now, lastIndex);
     }
 
     /** Measures the core, on the raft loop. */
-    void measure(RaftCore core, long now) {
+    public void measure(RaftCore core, long now) {
         NodeStatus status = core.status(0);
         long lastIndex = status.lastIndex();
         growth.sample(now, lastIndex);
@@ -156,7 +156,7 @@ final class Gauges {
     }
 
     /** From any thread. */
-    NodeGauges read() {
+    public NodeGauges read() {
         List<Queue> queues = new ArrayList<>();
         queues.add(queue("commands", proposals.bytes(), config.maxPendingBytes()));
         queues.add(queue("queries", reads.bytes(), config.maxPendingBytes()));
@@ -181,7 +181,7 @@ final class Gauges {
     }
 
     /** See {@code RaftNode.toleratedFailures}. From any thread. */
-    OptionalInt toleratedFailures(NodeStatus status, NodeHealth health) {
+    public OptionalInt toleratedFailures(NodeStatus status, NodeHealth health) {
         if (!health.isLive()
                 || availability.exclusion() != null
                 || !status.configuration().concerns(status.id())) {

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.upgrade;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Configuration;
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** Stops a node whose application or RaftKit is older than the others': it would apply commands in another way. */
 @NodeScope
-final class VersionCheck {
+public final class VersionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(VersionCheck.class);
 
     private final NodeSettings settings;
@@ -27,12 +27,12 @@ final class VersionCheck {
     }
 
     /** The highest feature level of the configurations that were checked. From any thread. */
-    int featuresInUse() {
+    public int featuresInUse() {
         return featuresInUse;
     }
 
     /** Fails the node if the configuration has a later version in force than this node declares. */
-    void check(Configuration configuration) {
+    public void check(Configuration configuration) {
         int features = configuration.levels().features();
         featuresInUse = Math.max(features, featuresInUse());
         if (features > Levels.NEWEST) {

@@ -1,4 +1,4 @@
-package io.raftkit.runtime.apply;
+package io.raftkit.runtime.repair;
 
 import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message;
@@ -9,6 +9,8 @@ import io.raftkit.error.StorageException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.apply.ReplayGuard;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;

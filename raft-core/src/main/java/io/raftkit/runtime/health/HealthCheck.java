@@ -1,17 +1,19 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.health;
 
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeHealth.Cause;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
-import io.raftkit.runtime.ServiceProbe.Stalls;
 import io.raftkit.runtime.divergence.ReplicaComparison;
+import io.raftkit.runtime.health.ServiceProbe.Stalls;
+import io.raftkit.runtime.membership.OtherClusters;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.replication.SnapshotInstaller;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.request.ReadQueue;
 import io.raftkit.runtime.state.ConditionTracker;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * out whether it can, whatever the cause is; so a cause that is not listed here is still reported by its symptom.
  */
 @NodeScope
-final class HealthCheck {
+public final class HealthCheck {
     /** Members that are all connected elect a leader within so many election timeouts, if they can at all. */
     private static final int MAX_TIMEOUTS_OF_AN_ELECTION = 10;
 
@@ -86,7 +88,7 @@ final class HealthCheck {
     }
 
     /** From any thread. */
-    NodeHealth of(NodeStatus status) {
+    public NodeHealth of(NodeStatus status) {
         Duration withoutLeader = availability.withoutLeader();
         if (!lifecycle.isRunning()) {
             String reason = String.valueOf(lifecycle.stopped().getMessage());
@@ -119,7 +121,7 @@ final class HealthCheck {
                 problems.isEmpty() ? Cause.NONE : problems.get(0).cause());
     }
 
-    boolean isSuperseded() {
+    public boolean isSuperseded() {
         return availability.isSuperseded();
     }
 

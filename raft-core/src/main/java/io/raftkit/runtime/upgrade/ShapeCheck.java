@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.upgrade;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Configuration;
@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.util.List;
 
 /** Refuses the start of an application that would misread what its node has stored. Changes nothing (ADR 0055). */
-final class ShapeCheck {
+public final class ShapeCheck {
     private final NodeSettings settings;
     private final NodePorts ports;
     private final RecoveredLog log;
@@ -37,7 +37,7 @@ final class ShapeCheck {
     }
 
     /** Compares with the shapes in force at the end of the log, whose last configuration is {@code latest}. */
-    void run(StartingPoint start, Configuration latest) {
+    public void run(StartingPoint start, Configuration latest) {
         if (!shapes.areKnown() || !start.hasState() || latest.levels().features() < Levels.SHAPES) {
             rollout.start(Declarations.NONE, latest);
             return;

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.health;
 
 import io.raftkit.model.LogEntry;
 import java.util.ArrayList;

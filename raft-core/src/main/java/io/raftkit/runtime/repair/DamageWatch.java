@@ -1,12 +1,12 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.repair;
 
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.apply.Applier;
-import io.raftkit.runtime.apply.StateRebuild;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Thresholds;
 import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.startup.StartingPoint;
 import io.raftkit.runtime.state.ConditionTracker;
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 @NodeScope
-final class DamageWatch {
+public final class DamageWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DamageWatch.class);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long MINUTE = Duration.ofMinutes(1).toNanos();
@@ -79,6 +79,7 @@ final class DamageWatch {
     @Inject
     DamageWatch(
             NodePorts ports,
+            Thresholds thresholds,
             ConditionTracker condition,
             StateRebuild rebuild,
             Applier applier,
@@ -97,11 +98,11 @@ final class DamageWatch {
         this.settings = settings;
         this.lifecycle = lifecycle;
         this.bulk = loops.bulk();
-        this.firstPause = MINUTE / SkippingLoops.thresholdDivisorOf(ports.loops());
+        this.firstPause = MINUTE / thresholds.divisor();
     }
 
     /** Called before the core's first step. */
-    void start(StartingPoint start) {
+    public void start(StartingPoint start) {
         if (stores.isEmpty()) {
             return;
         }
@@ -235,7 +236,7 @@ final class DamageWatch {
     }
 
     /** From any thread. */
-    List<Risk> risks() {
+    public List<Risk> risks() {
         Set<String> descriptions = new LinkedHashSet<>(unmended());
         descriptions.addAll(seen);
         descriptions.addAll(unreadable.values());

@@ -1,9 +1,11 @@
-package io.raftkit.runtime.apply;
+package io.raftkit.runtime.upgrade;
 
 import io.raftkit.consensus.Input;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.apply.ReplayGuard;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;

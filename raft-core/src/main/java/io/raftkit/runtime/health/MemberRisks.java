@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.health;
 
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.Configuration;
@@ -10,7 +10,7 @@ import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.runtime.startup.NodePorts;
+import io.raftkit.runtime.node.Thresholds;
 import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * on request, so a quiet group needs no timer for them. A new leader counts the times from its election.
  */
 @NodeScope
-final class MemberRisks {
+public final class MemberRisks {
 
     /** Longer than an ordinary restart. */
     private static final int TIMEOUTS_UNTIL_GONE = 60;
@@ -53,8 +53,8 @@ final class MemberRisks {
     private volatile List<RaftCore.Replica> withHungDisk = List.of();
 
     @Inject
-    MemberRisks(NodeSettings settings, NodeLoops loops, Rollout rollout, NodePorts ports) {
-        this.untilStuck = UNTIL_STUCK.dividedBy(SkippingLoops.thresholdDivisorOf(ports.loops()));
+    MemberRisks(NodeSettings settings, NodeLoops loops, Rollout rollout, Thresholds thresholds) {
+        this.untilStuck = UNTIL_STUCK.dividedBy(thresholds.divisor());
         this.rollout = rollout;
         this.settings = settings;
         this.clock = loops.raft();

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.health;
 
 import io.raftkit.consensus.HostBeats;
 import io.raftkit.consensus.Input;
@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Counts turns instead of time: a pause of the whole process is one turn, and does not count as a fault of a part.
  */
 @NodeScope
-final class ServiceProbe {
+public final class ServiceProbe {
     /** A step is stalled if it has not finished within so many whole turns. */
     private static final int MAX_TURNS = 3;
 
@@ -53,7 +53,7 @@ final class ServiceProbe {
      * @param isConfirmed whether the leader has confirmed a recent probe
      * @param isApplying whether the state has changed recently
      */
-    record Stalls(
+    public record Stalls(
             Duration reads,
             Duration applyLoop,
             Duration log,
@@ -131,12 +131,12 @@ final class ServiceProbe {
     }
 
     /** Nanoseconds until the next turn is due. */
-    synchronized long untilNextTurn() {
+    public synchronized long untilNextTurn() {
         return turnBegunAt + turnTime.toNanos() * host.timeoutFactor() - clock.nanoTime();
     }
 
     /** Begins the next turn if it is due, and returns whether it was. */
-    synchronized boolean beginTurn(NodeStatus status) {
+    public synchronized boolean beginTurn(NodeStatus status) {
         if (untilNextTurn() > 0) {
             return false;
         }
@@ -156,7 +156,7 @@ final class ServiceProbe {
     }
 
     /** Sends a probe. Also called when a leader becomes known, so that the node need not wait for the next turn. */
-    synchronized void send() {
+    public synchronized void send() {
         if (isQueued.compareAndSet(false, true)) {
             queuedIn = turn;
             apply.execute(() -> {
@@ -170,7 +170,7 @@ final class ServiceProbe {
      * Whether the turns of a quiet group may pause: no step has anything left to do. That counts as a probe that was
      * served, because a group is only quiet while its leader has a majority.
      */
-    synchronized boolean settles(NodeStatus status) {
+    public synchronized boolean settles(NodeStatus status) {
         boolean isSettled = !isQueued.get()
                 && status.lastApplied() >= status.lastIndex()
                 && durableWrite.get() >= lastWrite
@@ -182,7 +182,7 @@ final class ServiceProbe {
     }
 
     /** Probes only the apply loop, which does not wake the group. */
-    synchronized void sendToApplyLoop() {
+    public synchronized void sendToApplyLoop() {
         if (isQueued.compareAndSet(false, true)) {
             queuedIn = turn;
             apply.execute(() -> isQueued.set(false));
@@ -193,7 +193,7 @@ final class ServiceProbe {
      * Continues after a pause, with a whole turn. If the leader's host has missed beats, the turn began with its last
      * one: the group stays quiet for an election timeout after that, but could not have served.
      */
-    synchronized void resume(NodeStatus status) {
+    public synchronized void resume(NodeStatus status) {
         long now = clock.nanoTime();
         long length = turnTime.toNanos() * host.timeoutFactor();
         NodeId leader = status.leader();
@@ -202,7 +202,7 @@ final class ServiceProbe {
     }
 
     /** Notes that the leader has confirmed {@code index} for these reads, of which some may be probes. */
-    void confirmed(List<RequestId> reads, long index) {
+    public void confirmed(List<RequestId> reads, long index) {
         for (RequestId read : reads) {
             long sentIn = read.number() - firstNumber;
             if (sentIn >= 0 && sentIn <= turn && read.origin().equals(self)) {
@@ -218,16 +218,16 @@ final class ServiceProbe {
     }
 
     /** Notes that the write {@code sequence} was passed to the log store. On the raft loop. */
-    void writing(long sequence) {
+    public void writing(long sequence) {
         lastWrite = sequence;
     }
 
     /** Notes that the write {@code sequence} and all before it are durable. */
-    void written(long sequence) {
+    public void written(long sequence) {
         durableWrite.accumulateAndGet(sequence, Math::max);
     }
 
-    synchronized Stalls stalls(NodeStatus status) {
+    public synchronized Stalls stalls(NodeStatus status) {
         noteServed(status);
         Duration applyLoop = isQueued.get() ? stallSince(queuedIn) : Duration.ZERO;
         boolean isStateDue = !applyLoop.isZero() || turn - stateCommits.since >= MAX_STATE_TURNS;

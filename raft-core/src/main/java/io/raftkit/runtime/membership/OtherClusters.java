@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.membership;
 
 import io.raftkit.consensus.Message;
 import io.raftkit.deployment.Lineage;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * refuses clients, but stays in its cluster, so that it can be surveyed, backed up and set aside.
  */
 @NodeScope
-final class OtherClusters {
+public final class OtherClusters {
     private static final Logger LOG = LoggerFactory.getLogger(OtherClusters.class);
     private static final int MAX_STRANGERS = 8;
     private static final Duration GREETING_INTERVAL = Duration.ofSeconds(5);
@@ -72,7 +72,7 @@ final class OtherClusters {
     }
 
     /** Begins to greet the listed servers that are not members, to which nothing else would ever connect. */
-    void start() {
+    public void start() {
         if (hasConnections && !settings.others().isEmpty()) {
             raft.execute(lifecycle.guard(this::greetListed));
         }
@@ -93,7 +93,7 @@ final class OtherClusters {
     }
 
     /** A server has named its cluster; {@link ClusterId#NONE} if it has been emptied. */
-    void met(NodeId peer, ClusterId theirs) {
+    public void met(NodeId peer, ClusterId theirs) {
         ClusterId own = peers.cluster();
         if (own.equals(ClusterId.NONE) || theirs.equals(ClusterId.NONE) || theirs.equals(own)) {
             strangers.remove(peer);
@@ -115,12 +115,12 @@ final class OtherClusters {
         }
     }
 
-    boolean isSuperseded() {
+    public boolean isSuperseded() {
         return availability.isSuperseded();
     }
 
     /** Seeks its own proof if a member of this cluster has found it superseded. */
-    void onReadIndex(Message.ReadIndex message) {
+    public void onReadIndex(Message.ReadIndex message) {
         if (message.equals(CALL_TO_GREET) && settings.limits().isShared()) {
             peers.members().forEach(member -> peers.send(member, GREETING));
         }
@@ -150,7 +150,7 @@ final class OtherClusters {
     }
 
     /** One risk for all strangers that were seen lately. */
-    Optional<Risk> risk() {
+    public Optional<Risk> risk() {
         if (strangers.isEmpty()) {
             return Optional.empty();
         }

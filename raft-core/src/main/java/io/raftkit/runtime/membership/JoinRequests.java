@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.membership;
 
 import io.raftkit.consensus.Message;
 import io.raftkit.model.Member;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * trusts the members that forward a request.
  */
 @NodeScope
-final class JoinRequests {
+public final class JoinRequests {
     private static final Logger LOG = LoggerFactory.getLogger(JoinRequests.class);
     private static final int MAX_LOGGED = 256;
 
@@ -41,13 +41,13 @@ final class JoinRequests {
     }
 
     /** Adds the proof to this node's own request, and leaves others' as they are. */
-    Message.Join signed(Message.Join join) {
+    public Message.Join signed(Message.Join join) {
         Member applicant = join.applicant();
         return applicant.id().equals(settings.self()) ? join.with(admission.proof(applicant)) : join;
     }
 
     /** Whether the core may handle a request. If not, answers it. */
-    boolean mayPass(NodeId from, Message.Join join) {
+    public boolean mayPass(NodeId from, Message.Join join) {
         NodeId applicant = join.applicant().id();
         if (!join.refusal().isEmpty()) {
             if (applicant.equals(settings.self())) {

@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.membership;
 
 import io.raftkit.consensus.Message;
 import io.raftkit.model.Configuration;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>In a quiet group, a member repeats it once a minute, and in answer to one that repeats its own, as after a start.
  */
 @NodeScope
-final class ClientAddresses {
+public final class ClientAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ClientAddresses.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
     private static final int CHECKS_PER_REPEAT = 10;
@@ -70,7 +70,7 @@ final class ClientAddresses {
     }
 
     /** Sets the address of this node. From any thread. */
-    void advertise(String address) {
+    public void advertise(String address) {
         put(new Endpoint(self, address));
         if (!isStarted.getAndSet(true) && lifecycle.isRunning()) {
             raft.execute(this::check);
@@ -80,7 +80,7 @@ final class ClientAddresses {
     }
 
     /** Takes the address of a member. From any thread. */
-    void received(NodeId from, Message.ClientAddress message) {
+    public void received(NodeId from, Message.ClientAddress message) {
         known.keySet().removeIf(id -> !id.equals(self) && !peers.isMember(id));
         put(new Endpoint(from, message.address()));
         interruptPause();
@@ -99,7 +99,7 @@ final class ClientAddresses {
     }
 
     /** The known addresses of the members of this configuration. From any thread. */
-    List<Endpoint> of(Configuration configuration) {
+    public List<Endpoint> of(Configuration configuration) {
         return configuration.endpoints().stream()
                 .map(member -> known.get(member.id()))
                 .filter(Objects::nonNull)

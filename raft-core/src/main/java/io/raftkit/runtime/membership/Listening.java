@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.membership;
 
 import io.raftkit.consensus.Founding;
 import io.raftkit.runtime.node.Hosting;
@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** How long a node that lists only itself listens for its former cluster before it begins a new one. */
-final class Listening {
+public final class Listening {
     /** For the handshake and the first message. */
     private static final Duration MAX_MARGIN = Duration.ofMillis(500);
 
@@ -19,7 +19,7 @@ final class Listening {
     private Listening() {}
 
     /** No cluster can call an address such as port 0. */
-    static Founding founding(NodeSettings settings, Transport transport) {
+    public static Founding founding(NodeSettings settings, Transport transport) {
         boolean listens = settings.others().isEmpty()
                 && settings.joinAs() == null
                 && !settings.neverBootstraps()
@@ -32,7 +32,7 @@ final class Listening {
     }
 
     /** Holds up the start of a lone node, so that the listening does not count against the first request's timeout. */
-    static void await(NodeSettings settings, NodePorts ports, Peers peers) {
+    public static void await(NodeSettings settings, NodePorts ports, Peers peers) {
         Duration time = founding(settings, ports.transport()).listening();
         if (!time.isZero() && ports.hosting().equals(Hosting.LONE)) {
             ports.loops().await(peers.configured(), time.plus(MAX_MARGIN));

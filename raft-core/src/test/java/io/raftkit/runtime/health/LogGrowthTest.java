@@ -1,4 +1,4 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

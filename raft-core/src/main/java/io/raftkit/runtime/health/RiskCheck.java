@@ -1,13 +1,15 @@
-package io.raftkit.runtime;
+package io.raftkit.runtime.health;
 
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.divergence.ReplicaComparison;
+import io.raftkit.runtime.membership.OtherClusters;
 import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.repair.DamageWatch;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.version.Rollout;
@@ -18,7 +20,7 @@ import java.util.List;
 
 /** The one place that lists the risks of a node, as {@link HealthCheck} names the causes that stop its service. */
 @NodeScope
-final class RiskCheck {
+public final class RiskCheck {
 
     private final DamageWatch damage;
     private final NodePorts ports;
@@ -57,7 +59,7 @@ final class RiskCheck {
     }
 
     /** From any thread. */
-    List<Risk> present(NodeStatus status) {
+    public List<Risk> present(NodeStatus status) {
         List<Risk> risks = new ArrayList<>(early.risks().present());
         otherClusters.risk().ifPresent(risks::add);
         List.of(early.reporter(), ports.log(), ports.snapshots(), ports.transport(), ports.application())

@@ -1,0 +1,5 @@
+/** Internal: finds corrupt files, and replaces a state by another member's snapshot. */
+@NullMarked
+package io.raftkit.runtime.repair;
+
+import org.jspecify.annotations.NullMarked;
