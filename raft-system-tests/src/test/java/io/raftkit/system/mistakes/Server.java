@@ -116,6 +116,7 @@ final class Server {
                 .http(setup.usesHttp() ? "127.0.0.1:0" : "off")
                 .set("electionTimeout", ELECTION_TIMEOUT.toMillis() + "ms")
                 .set("requestTimeout", "3s")
+                .set("outvoteReplicas", "true") // also for states on disk
                 .set("maxReconnectDelay", "400ms")
                 .set("snapshotEntries", String.valueOf(Application.SNAPSHOT_ENTRIES))
                 .set("trailingEntries", setup.keepsLog() ? "10000" : "0");

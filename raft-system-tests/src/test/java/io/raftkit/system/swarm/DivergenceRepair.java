@@ -44,9 +44,19 @@ final class DivergenceRepair {
                             + node.risks());
         } else if (age >= ROUNDS_UNTIL_COMPARED) {
             decideByData(replica, node);
-        } else if (isOutvoted) {
+        } else if (isOutvoted && !hasSpreadUnnoticed(replica, node)) {
             rebuildAsAdvised(replica, node);
         }
+    }
+
+    /**
+     * Whether the wrong state had its majority before any mismatch was found. OPERATIONS.md lists that among the cases that
+     * cannot be noticed, and the operator has to compare the data.
+     */
+    private boolean hasSpreadUnnoticed(Replica replica, RaftNode node) {
+        long firstMismatch = node.gauges().differences().get(0).firstIndex();
+        int needed = Math.min(2, node.status().configuration().voters().size());
+        return replica.isCorrect() && swarm.historyOf(replica.group).wrongBefore(firstMismatch) >= needed;
     }
 
     private void rebuildAsAdvised(Replica replica, RaftNode node) {

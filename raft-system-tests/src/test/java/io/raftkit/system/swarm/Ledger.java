@@ -74,6 +74,9 @@ final class Ledger {
     /** Lets the simulation know the new state, and returns it. */
     Books became(Books books) {
         replica().books = books;
+        if (!replica().isCorrect()) {
+            swarm.historyOf(replica().group).isWrong(replica());
+        }
         return books;
     }
 

@@ -18,6 +18,9 @@ final class Replica {
     /** The last state that its state machine has had. */
     Books books = Books.EMPTY;
 
+    /** The last entry of the latest snapshot that it has received. */
+    long copiedAt;
+
     /** Whether it will apply its next command wrongly. */
     boolean failsNextCommand;
 

@@ -1,5 +1,6 @@
 package io.raftkit.system.swarm;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -9,11 +10,21 @@ import java.util.TreeMap;
 final class StateHistory {
     private final NavigableMap<Long, Long> hashes = new TreeMap<>(Map.of(0L, Books.EMPTY.hash()));
 
-    private boolean hasDiverged;
+    /** For each replica that has had a wrong state, the last snapshot that it had received when that began. */
+    private final Map<Replica, Long> wrong = new HashMap<>();
 
     /** Whether any replica has had a wrong state. */
     boolean hasDiverged() {
-        return hasDiverged;
+        return !wrong.isEmpty();
+    }
+
+    void isWrong(Replica replica) {
+        wrong.putIfAbsent(replica, replica.copiedAt);
+    }
+
+    /** The number of replicas that became wrong by themselves, or by a snapshot that ends before this entry. */
+    long wrongBefore(long index) {
+        return wrong.values().stream().filter(copiedAt -> copiedAt < index).count();
     }
 
     /** Begins with the history of another cluster up to an entry. */
@@ -22,7 +33,7 @@ final class StateHistory {
     }
 
     void applied(Replica replica, long index, Books before, Books after) {
-        hasDiverged |= after.error() != 0;
+
         Map.Entry<Long, Long> previous = Objects.requireNonNull(hashes.lowerEntry(index));
         replica.group.expect(
                 previous.getValue() == before.hash(),

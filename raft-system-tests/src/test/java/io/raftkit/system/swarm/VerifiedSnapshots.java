@@ -110,6 +110,7 @@ record VerifiedSnapshots(SnapshotStore store, Replica replica) implements Snapsh
 
             @Override
             public Snapshot commit() throws IOException {
+                replica.copiedAt = announced.index();
                 return committed(partial.commit());
             }
 
