@@ -15,6 +15,7 @@ final class OwnLevels {
     /** Lacks the application version while that is withheld. */
     private Levels declared;
 
+    private boolean isVersionBlocked;
     private List<NodeId> awaited = List.of();
 
     OwnLevels(Levels supported) {
@@ -27,11 +28,15 @@ final class OwnLevels {
     }
 
     Levels declared() {
-        return declared;
+        return isVersionBlocked ? new Levels(supported.features(), 0) : declared;
     }
 
     void withholdVersion() {
         declared = new Levels(supported.features(), 0);
+    }
+
+    void blockVersion(boolean isBlocked) {
+        isVersionBlocked = isBlocked;
     }
 
     void releaseVersion() {

@@ -347,6 +347,11 @@ public final class RaftCore {
         server.levels.withholdVersion();
     }
 
+    /** Withholds the application version even after its release, so that it cannot become active. Between steps. */
+    public void blockVersion(boolean isBlocked) {
+        server.levels.blockVersion(isBlocked);
+    }
+
     /** Sets how this server replaces and removes silent members while it leads. Before any step. */
     public void use(MemberPolicy policy) {
         server.memberPolicy = policy;

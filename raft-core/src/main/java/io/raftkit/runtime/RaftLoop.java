@@ -175,6 +175,7 @@ final class RaftLoop implements Effect.Visitor {
         if (quiet.isQuiet()) {
             gauges.unchangedUntil(raft.nanoTime(), status.lastIndex());
         }
+        core.blockVersion(!condition.now().canReadLinearizably());
         for (Input input : inbox.take()) {
             if (input instanceof Input.SnapshotReceived snapshot && snapshotInstaller.postpones(snapshot)) {
                 continue;

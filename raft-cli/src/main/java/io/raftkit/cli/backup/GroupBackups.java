@@ -81,6 +81,7 @@ final class GroupBackups {
     static boolean differs(SurveyedGroup group) {
         return group.replicas().values().stream()
                 .anyMatch(replica -> replica.problem().contains(" in the results or events of ")
+                        || replica.problem().contains(" in its declared state at ")
                         || replica.problem().contains(" began with different data"));
     }
 

@@ -47,23 +47,42 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
                         && isMajority(equal.stream().filter(this::isWitness).toList(), members));
     }
 
-    /** Whether another member's capture is not the same as this node's. */
-    boolean hasMismatch() {
-        return reports.keySet().stream().anyMatch(id -> !own().matches(hashOf(id)));
+    /** Whether the capture of one of these members is not the same as this node's. */
+    boolean hasMismatchAmong(Collection<NodeId> some) {
+        return some.stream().filter(reports::containsKey).anyMatch(id -> !own().matches(hashOf(id)));
     }
 
     /** A majority of witnesses with equal declared states that differ from this node's; empty if there is none. */
     List<NodeId> againstDeclaredState(Predicate<NodeId> counts) {
-        return majority(counts.and(id -> own().differsExactlyFrom(hashOf(id))), StateHash::declared);
+        return againstDeclaredState(reportOf(self).version(), counts);
+    }
+
+    /** The same among the members that run another application version. */
+    List<NodeId> againstDeclaredState(int version, Predicate<NodeId> counts) {
+        return majority(version, counts.and(id -> own().differsExactlyFrom(hashOf(id))), StateHash::declared);
+    }
+
+    /** Whether a member that runs this application version has the same declared state. */
+    boolean confirmsDeclaredState(int version) {
+        return reports.keySet().stream()
+                .anyMatch(id -> reportOf(id).version() == version && hashOf(id).declared() == own().declared());
     }
 
     /** The same for the contents of the captures, which are proof only if they are repeatable. */
     List<NodeId> againstCapture(Predicate<NodeId> counts) {
-        return majority(counts.and(id -> own().differsInContentFrom(hashOf(id))), StateHash::unordered);
+        return majority(
+                reportOf(self).version(),
+                counts.and(id -> own().differsInContentFrom(hashOf(id))),
+                StateHash::unordered);
     }
 
-    private List<NodeId> majority(Predicate<NodeId> differs, Function<StateHash, Object> content) {
-        return groups(differs.and(this::isWitness).and(this::mayAccuse), content).stream()
+    private List<NodeId> majority(int version, Predicate<NodeId> differs, Function<StateHash, Object> content) {
+        return groups(
+                        differs.and(this::isWitness)
+                                .and(this::mayAccuse)
+                                .and(id -> reportOf(id).version() == version),
+                        content)
+                .stream()
                 .filter(group -> isMajority(group, members))
                 .findFirst()
                 .orElse(List.of());
@@ -73,11 +92,9 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
     private boolean mayAccuse(NodeId member) {
         ReplicaDifference ours = reportOf(self).difference();
         ReplicaDifference theirs = reportOf(member).difference();
-        boolean isMarked = ours != null
-                && theirs != null
-                && Divergence.isReported(theirs)
-                && theirs.lastIndex() < ours.lastIndex();
-        return !isMarked && reportOf(member).version() == reportOf(self).version();
+        return theirs == null
+                || !Divergence.isReported(theirs)
+                || (ours != null && theirs.lastIndex() >= ours.lastIndex());
     }
 
     private List<List<NodeId>> groups(Predicate<NodeId> isIncluded, Function<StateHash, Object> content) {

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leader's side of the comparison, on the apply loop. In each round it asks each follower for the checksums that it
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * compares no checksums.
  */
 final class LeaderComparison {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderComparison.class);
+
     /** How long a mismatch waits for members that lag or are down, if it has no majority without them. */
     private static final int MAX_ROUNDS_OF_MISMATCH = 20;
 
@@ -53,6 +57,7 @@ final class LeaderComparison {
     }
 
     private static final class Follower {
+        boolean hasLoggedOtherVersion;
         Reach reach = Reach.NEVER;
         long comparedTo;
 
@@ -173,6 +178,20 @@ final class LeaderComparison {
             long last = Math.min(response.firstIndex() + (run + 1L) * RUN - 1, response.lastIndex());
             long theirs = checksum(response, run);
             long ours = own.at(last);
+            if (theirs == UNKNOWN
+                    && ours != UNKNOWN
+                    && response.checksum(run) != UNKNOWN
+                    && response.checksum(run) != ours
+                    && !follower.hasLoggedOtherVersion) {
+                follower.hasLoggedOtherVersion = true;
+                LOG.warn(
+                        "{}: {} runs application version {}, and has other results or events up to entry {}."
+                                + " Check that context.applicationVersion() guards each change of logic",
+                        settings,
+                        from,
+                        response.applicationVersion(),
+                        last);
+            }
             if (theirs != ours && theirs != UNKNOWN && ours != UNKNOWN) {
                 Mismatch found = new Mismatch(last);
                 found.add(settings.self(), ours);

@@ -2,6 +2,7 @@ package io.raftkit.runtime.divergence;
 
 import static io.raftkit.runtime.checksum.RunChecksums.RUN;
 
+import io.raftkit.consensus.Input;
 import io.raftkit.consensus.Message.ChecksumsResponse;
 import io.raftkit.consensus.Message.RequestChecksums;
 import io.raftkit.consensus.RaftCore;
@@ -15,6 +16,7 @@ import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.checksum.StateDigest;
 import io.raftkit.runtime.divergence.LeaderComparison.Reach;
 import io.raftkit.runtime.node.EventReporter;
+import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -64,8 +66,10 @@ public final class ReplicaComparison {
     private final EventReporter reporter;
     private final ConditionTracker condition;
     private final Suspicion suspicion;
+    private final UpgradeCheck upgrade;
     private final StateSurvey survey;
     private final StateHasher hasher;
+    private final Inbox inbox;
     private final Lifecycle lifecycle;
     private final EventLoop apply;
     private final LeaderComparison asLeader;
@@ -95,8 +99,10 @@ public final class ReplicaComparison {
             EventReporter reporter,
             ConditionTracker condition,
             Suspicion suspicion,
+            UpgradeCheck upgrade,
             StateSurvey survey,
             StateHasher hasher,
+            Inbox inbox,
             Lifecycle lifecycle,
             NodeLoops loops) {
         this.settings = settings;
@@ -106,8 +112,10 @@ public final class ReplicaComparison {
         this.reporter = reporter;
         this.condition = condition;
         this.suspicion = suspicion;
+        this.upgrade = upgrade;
         this.survey = survey;
         this.hasher = hasher;
+        this.inbox = inbox;
         this.lifecycle = lifecycle;
         this.apply = loops.apply();
         this.asLeader = new LeaderComparison(settings, checksums, new Host());
@@ -213,29 +221,32 @@ public final class ReplicaComparison {
         }
     }
 
-    /** Goes on with a suspicion that has outlasted a restart. */
+    /** Goes on with a suspicion that has outlasted a restart, and begins the check of a new version. */
     public void start() {
-        if (suspicion.isOpen()) {
+        if (suspicion.isOpen() || upgrade.isOpen()) {
             execute(() -> {});
         }
     }
 
+    /** Whether an upgraded node waits for the first comparison with the active version. From any thread. */
+    public boolean delaysReadiness() {
+        return !hasFailed && upgrade.delaysReadiness();
+    }
+
     private void step() {
         suspicion.step();
-        long earliest = Math.max(suspicion.entryToSurvey(), firstStates.needsSurvey() ? 1 : 0);
+        long earliest =
+                Math.max(Math.max(suspicion.entryToSurvey(), upgrade.step()), firstStates.needsSurvey() ? 1 : 0);
         Evidence found = earliest == 0 ? null : survey.step(earliest).orElse(null);
         if (found == null) {
-            int heartbeats =
-                    earliest == 0 || survey.isBackingOff() ? HEARTBEATS_PER_ROUND : StateSurvey.HEARTBEATS_PER_STEP;
-            apply.schedule(
-                    heartbeats * settings.config().heartbeatInterval().toNanos(),
-                    () -> execute(() -> isStepPending = false));
+            stepAfter(earliest == 0 || survey.isBackingOff() ? HEARTBEATS_PER_ROUND : StateSurvey.HEARTBEATS_PER_STEP);
             return;
         }
         Runnable conclude = () -> execute(() -> {
             suspicion.surveyed(found);
             firstStates.surveyed(found, hasher);
-            isStepPending = false;
+            upgrade.surveyed(found);
+            stepAfter(HEARTBEATS_PER_ROUND);
         });
         boolean mayBeOutvoted = suspicion.dependsOnRepeatable(found);
         if (mayBeOutvoted || firstStates.dependsOnRepeatable(found)) {
@@ -245,11 +256,20 @@ public final class ReplicaComparison {
         }
     }
 
+    private void stepAfter(int heartbeats) {
+        apply.schedule(
+                heartbeats * settings.config().heartbeatInterval().toNanos(),
+                () -> execute(() -> isStepPending = false));
+    }
+
     /** The leader of a quiet group does not ask, so the members are told of each change. */
     private void announce() {
         ReplicaDifference own = ownDifference();
         if (!Objects.equals(own, announced) && peers.features() >= Levels.REVISED_RULES) {
             announced = own;
+            inbox.offer(
+                    new Input.HostChanged(settings.self())); // wakes a quiet group, whose leader or version may change
+
             peers.members().forEach(member -> peers.send(member, answer(new RequestChecksums(1, 0, null))));
         }
     }
@@ -265,6 +285,7 @@ public final class ReplicaComparison {
             try {
                 if (condition.now().divergence() != null) {
                     checksums.restored(checksums.lastApplied());
+                    upgrade.end();
                 }
                 checksums.ignoreUpTo(checksums.lastApplied());
                 condition.agrees();
@@ -280,7 +301,7 @@ public final class ReplicaComparison {
 
     /** Notes that the connection to a server was lost. From any thread. */
     public void disconnected(NodeId peer) {
-        if (followers.containsKey(peer) || suspicion.isOpen()) {
+        if (followers.containsKey(peer) || suspicion.isOpen() || upgrade.isOpen()) {
             offer(() -> {
                 survey.disconnected(peer);
                 asLeader.repeat(peer);
@@ -314,7 +335,7 @@ public final class ReplicaComparison {
             }
             try {
                 task.run();
-                if (!isStepPending && (suspicion.isOpen() || firstStates.needsSurvey())) {
+                if (!isStepPending && (suspicion.isOpen() || firstStates.needsSurvey() || upgrade.isOpen())) {
                     isStepPending = true;
                     step();
                 }

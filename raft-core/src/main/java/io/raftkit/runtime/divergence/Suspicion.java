@@ -210,7 +210,8 @@ final class Suspicion {
         if (open == null || entryToSurvey() == 0 || found.own().index() < entryToSurvey()) {
             return;
         }
-        if (found.provesEqual()) {
+        // A second member that goes wrong in the same way must not turn the majority around.
+        if (found.provesEqual() && !(open.isOutvoted() && found.hasMismatchAmong(open.majority()))) {
             checksums.ignoreUpTo(found.own().index());
             pause = survey.nextPause(pause);
             pausedUntil = clock.nanoTime() + pause;
@@ -224,7 +225,7 @@ final class Suspicion {
             decide(open, Verdict.WRONG, exactly);
         } else if (!byCapture.isEmpty() && hasher.isRepeatable().orElse(false)) {
             decide(open, Verdict.OUTVOTED, byCapture);
-        } else if (found.hasMismatch()) {
+        } else if (found.hasMismatchAmong(peers.members())) {
             evidence += found.own().declared() == StateHash.NONE && found.own().strict() != StateHash.NONE
                     ? ". Captures can also differ by their order, a date or compression"
                     : "";

@@ -150,6 +150,8 @@ public final class HealthCheck {
             problems.add(symptom);
         } else if (problems.isEmpty() && rollout.isProving(status.configuration())) {
             problems.add(problem(Cause.BEHIND, true, "applies its log before it declares its version"));
+        } else if (problems.isEmpty() && comparison.delaysReadiness()) {
+            problems.add(problem(Cause.BEHIND, true, "compares its state with those of the active version"));
         }
         return problems;
     }

@@ -57,6 +57,7 @@ public final class StateHasher {
     private boolean isHashing;
     private @Nullable StateHash latest;
     private long latestExpiresAt;
+    private long lastDuration;
     private @Nullable Boolean isRepeatable;
 
     @Inject
@@ -93,6 +94,11 @@ public final class StateHasher {
 
     public boolean isHashing() {
         return isHashing;
+    }
+
+    /** The nanoseconds that the last hash has taken, with its wait for the snapshot loop. */
+    public long lastDuration() {
+        return lastDuration;
     }
 
     /** The last hash; null if there is no recent one. */
@@ -175,6 +181,7 @@ public final class StateHasher {
         isHashing = true;
         long index = checksums.lastApplied();
         long restoresBefore = restores;
+        long begunAt = loops.apply().nanoTime();
         List<Capture> open = new ArrayList<>();
         Optional<List<Capture>> declared = attempt(() -> capture(open));
         loops.snapshot().execute(() -> {
@@ -182,6 +189,7 @@ public final class StateHasher {
             open.forEach(this::close);
             loops.apply().execute(lifecycle.guard(() -> {
                 isHashing = false;
+                lastDuration = loops.apply().nanoTime() - begunAt;
                 taker.release();
                 done.accept(result.filter(any -> restores == restoresBefore));
             }));

@@ -1,0 +1,167 @@
+package io.raftkit.runtime.divergence;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ReplicaDifference;
+import io.raftkit.runtime.checksum.RunChecksums;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Outvoting;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.snapshot.StateHasher;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.Divergence;
+import io.raftkit.runtime.version.Declaration;
+import io.raftkit.runtime.version.Declarations;
+import io.raftkit.runtime.version.OwnShapes;
+import io.raftkit.runtime.version.PartShapes;
+import io.raftkit.runtime.version.Rollout;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that this node's application version behaves like the active one until it becomes active itself (ADR 0031).
+ * Results may differ between versions, so only a declared state with an unchanged schema can show that. It is compared
+ * when the node has caught up, and again after further entries. On the apply loop, unless stated.
+ */
+@NodeScope
+final class UpgradeCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
+
+    /** The pause after a comparison, as a multiple of the time that the hash has taken. */
+    private static final int PAUSE_FACTOR = 20;
+
+    /** The node becomes ready after so many steps without evidence, and after the second number in any case. */
+    private static final int MAX_IDLE_STEPS = 10;
+
+    private static final int MAX_STEPS = 300;
+
+    private final NodeSettings settings;
+    private final OwnShapes shapes;
+    private final Rollout rollout;
+    private final RunChecksums checksums;
+    private final StateSurvey survey;
+    private final StateHasher hasher;
+    private final ConditionTracker condition;
+    private final Peers peers;
+    private final EventLoop clock;
+
+    private volatile boolean isEnabled;
+    private volatile boolean isFirst = true;
+    private long comparedTo;
+    private long dueAt = Long.MIN_VALUE;
+    private int steps;
+    private int idleSteps;
+
+    @Inject
+    UpgradeCheck(
+            NodeSettings settings,
+            OwnShapes shapes,
+            Rollout rollout,
+            RunChecksums checksums,
+            StateSurvey survey,
+            StateHasher hasher,
+            ConditionTracker condition,
+            Peers peers,
+            NodeLoops loops) {
+        this.settings = settings;
+        this.shapes = shapes;
+        this.rollout = rollout;
+        this.checksums = checksums;
+        this.survey = survey;
+        this.hasher = hasher;
+        this.condition = condition;
+        this.peers = peers;
+        this.clock = loops.apply();
+        this.isEnabled = hasher.isSupported() && !shapes.declaredStates().isEmpty();
+    }
+
+    /** Whether a comparison may be needed, now or later. From any thread. */
+    boolean isOpen() {
+        return isEnabled && settings.levels().application() > activeVersion();
+    }
+
+    /** Whether readiness waits for the first comparison, so that a rollout can stop at this node. From any thread. */
+    boolean delaysReadiness() {
+        return isFirst && isPossible();
+    }
+
+    private int activeVersion() {
+        return peers.configuration().levels().application();
+    }
+
+    private boolean isPossible() {
+        Declarations declared = rollout.declarations();
+        Declaration active = declared.inForce();
+        if (!isOpen()
+                || active == null
+                || !rollout.hasCaughtUp()
+                || condition.now().divergence() != null) {
+            return false;
+        }
+        List<NodeId> notUpgraded = peers.members().stream()
+                .filter(id -> active.equals(declared.members().get(id)))
+                .toList();
+        return schemasOfStates(active).equals(schemasOfStates(shapes.declaration()))
+                && Evidence.isMajority(notUpgraded, peers.configuration());
+    }
+
+    private static List<Bytes> schemasOfStates(Declaration declaration) {
+        return declaration.parts().stream().map(PartShapes::state).toList();
+    }
+
+    /** Returns the entry that a survey must cover; 0 if none is needed now. */
+    long step() {
+        if (!isPossible() || checksums.lastApplied() <= comparedTo || clock.nanoTime() < dueAt) {
+            return 0;
+        }
+        idleSteps += survey.isWorking() ? 0 : 1;
+        if (++steps > MAX_STEPS || idleSteps > MAX_IDLE_STEPS) {
+            isFirst = false;
+        }
+        return comparedTo + 1;
+    }
+
+    void surveyed(Evidence found) {
+        if (!isPossible()) {
+            return;
+        }
+        List<NodeId> majority = found.againstDeclaredState(activeVersion(), any -> true);
+        if (!majority.isEmpty()) {
+            differs(found.own().index(), majority);
+        } else if (found.confirmsDeclaredState(activeVersion())) {
+            comparedTo = found.own().index();
+            dueAt = clock.nanoTime() + PAUSE_FACTOR * hasher.lastDuration();
+            survey.restart();
+        }
+        isFirst = false;
+    }
+
+    private void differs(long index, List<NodeId> majority) {
+        int own = settings.levels().application();
+        String what = settings.self() + " differs from " + Mismatch.list(majority) + " in its declared state at entry "
+                + index;
+        String cause = "It runs version " + own + ", which must behave like version " + activeVersion()
+                + " until it is active: stop the rollout, and guard each change of logic by"
+                + " context.applicationVersion() >= " + own;
+        if (settings.outvoting() == Outvoting.NEVER) {
+            LOG.warn("{}: {}. {}", settings, what, cause);
+            end();
+        } else {
+            condition.differs(new Divergence(
+                    new ReplicaDifference(settings.self(), index, index, what),
+                    Divergence.Verdict.WRONG,
+                    majority,
+                    cause));
+        }
+    }
+
+    /** The difference is known and accepted, so it would only be found again. */
+    void end() {
+        isEnabled = false;
+    }
+}
