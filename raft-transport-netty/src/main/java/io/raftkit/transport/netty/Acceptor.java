@@ -165,6 +165,9 @@ final class Acceptor extends ChannelInitializer<Channel> {
         NodeId from = hello.from().id();
         Sender present = senders.getOrDefault(from, bulkSenders.get(from));
         if (present != null && present.channel.isActive() && !present.isSameAs(hello)) {
+            if (membership.knows(from)) {
+                DuplicateWatch.start(context, present.channel, present.hello.from(), hello.from());
+            }
             return Optional.of("another " + from + " is connected with " + membership.self() + ", which listens at "
                     + present.hello.from().address() + " with incarnation " + present.hello.incarnation()
                     + ", while you listen at " + hello.from().address() + " with incarnation " + hello.incarnation());

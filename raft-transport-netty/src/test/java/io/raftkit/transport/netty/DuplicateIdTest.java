@@ -25,6 +25,7 @@ import io.raftkit.transport.netty.wire.TransportLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,13 +34,10 @@ class DuplicateIdTest {
     private static final Incarnation OTHER_INCARNATION = new Incarnation(new UUID(4, 4));
 
     private final List<String> warnings = new ArrayList<>();
+    private final TransportLog log = new TransportLog("n1", warnings::add);
     private final List<EmbeddedChannel> channels = new ArrayList<>();
     private final Acceptor acceptor = new Acceptor(
-            new TransportContext(
-                    NettyOptions.DEFAULTS,
-                    new TransportLog("n1", warnings::add),
-                    () -> Messages.membership(N1),
-                    (from, envelope) -> {}),
+            new TransportContext(NettyOptions.DEFAULTS, log, () -> Messages.membership(N1), (from, envelope) -> {}),
             new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE),
             new Acceptor.Listener() {
                 @Override
@@ -99,5 +97,26 @@ class DuplicateIdTest {
         channels.get(0).close().syncUninterruptibly();
         assertThat(sendHello("host9:7000", OTHER_INCARNATION)).isInstanceOf(Welcome.class);
         assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void aRiskNeedsBothServersToRunAndNotOnlyADeadConnection() throws Exception {
+        sendHello("host2:7000", INCARNATION);
+        EmbeddedChannel first = channels.get(0);
+        first.freezeTime();
+        sendHello("host9:7000", INCARNATION);
+        first.writeInbound(FrameWriter.keepAlive(first.alloc())); // may have been sent before a crash
+        first.advanceTimeBy(4, TimeUnit.SECONDS);
+        first.runScheduledPendingTasks();
+        sendHello("host9:7000", INCARNATION);
+        assertThat(log.risks()).isEmpty();
+
+        first.writeInbound(FrameWriter.keepAlive(first.alloc()));
+
+        assertThat(log.risks())
+                .singleElement()
+                .asString()
+                .contains("two servers run as n2", "host2:7000", "host9:7000");
+        assertThat(first.isOpen()).isTrue();
     }
 }
