@@ -46,6 +46,7 @@ final class HealthCheck {
     private final ReplicaComparison comparison;
     private final SnapshotInstaller installer;
     private final ServiceProbe probe;
+    private final StaleDiskDetector staleDisk;
 
     /** The time without a leader at which all members were first seen connected; null while one is not. */
     private volatile @Nullable Duration connectedAt;
@@ -67,6 +68,7 @@ final class HealthCheck {
             ReplicaComparison comparison,
             SnapshotInstaller installer,
             ServiceProbe probe,
+            StaleDiskDetector staleDisk,
             OtherClusters otherClusters,
             Rollout rollout,
             MemberRisks members,
@@ -85,6 +87,7 @@ final class HealthCheck {
         this.comparison = comparison;
         this.installer = installer;
         this.probe = probe;
+        this.staleDisk = staleDisk;
     }
 
     /** From any thread. */
@@ -189,6 +192,10 @@ final class HealthCheck {
                     ? Cause.LOST_DATA
                     : availability.isRemoved() ? Cause.REMOVED : Cause.NOT_A_MEMBER;
             return new Problem(cause, true, exclusion);
+        }
+        String stale = staleDisk.exclusion(status);
+        if (stale != null) {
+            return new Problem(Cause.LOST_DATA, true, stale);
         }
         String refusal = installer.refusal(status);
         return refusal == null ? null : new Problem(Cause.BEHIND, true, refusal);

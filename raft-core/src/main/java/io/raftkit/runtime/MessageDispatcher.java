@@ -41,6 +41,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     private final StateRebuild rebuild;
     private final ReplicaComparison comparison;
     private final ServiceProbe probe;
+    private final StaleDiskDetector staleDisk;
     private final ClientAddresses clientAddresses;
 
     private final OtherClusters otherClusters;
@@ -59,6 +60,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             StateRebuild rebuild,
             ReplicaComparison comparison,
             ServiceProbe probe,
+            StaleDiskDetector staleDisk,
             ClientAddresses clientAddresses,
             OtherClusters otherClusters) {
         this.otherClusters = otherClusters;
@@ -74,6 +76,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
         this.rebuild = rebuild;
         this.comparison = comparison;
         this.probe = probe;
+        this.staleDisk = staleDisk;
         this.clientAddresses = clientAddresses;
     }
 
@@ -123,6 +126,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
         } else if (message instanceof Message.ClientAddress address) {
             clientAddresses.received(from, address);
         } else {
+            staleDisk.observe(from, message);
             inbox.offer(new Input.Receive(from, message));
         }
     }

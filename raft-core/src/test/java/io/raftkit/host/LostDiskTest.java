@@ -96,4 +96,25 @@ class LostDiskTest {
         assertThat(early.health().reason()).contains("Create it on each of");
         assertThat(hosts.node("n1", "a").health().reason()).contains("a running replica");
     }
+
+    @Test
+    void hostThatGetsItsOldDiskBackNamesTheRemedy() {
+        RaftNode added =
+                loseDisk("n3").group(A).join(endpoint("n1"), endpoint("n2")).start();
+        hosts.await("its return", () -> added.health().cause() == Cause.NONE);
+        hosts.write("a", "y");
+        hosts.host("n3").close();
+        hosts.loop.pass(Duration.ofSeconds(30));
+
+        hosts.start("n3");
+
+        RaftNode stale = hosts.node("n3", "a");
+        hosts.await("the report", () -> stale.health().cause() == Cause.LOST_DATA);
+        assertThat(stale.health().reason()).contains("'raftkit group remove a --host n3'");
+        hosts.host("n3").remove(A);
+        RaftNode again =
+                hosts.host("n3").group(A).join(endpoint("n1"), endpoint("n2")).start();
+        hosts.await("the repair", () -> again.health().cause() == Cause.NONE);
+        assertThat(hosts.read("n3", "a")).isEqualTo("xy");
+    }
 }

@@ -1,0 +1,109 @@
+package io.raftkit.runtime;
+
+import io.raftkit.consensus.Message;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.runtime.node.NodeLoops;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.spi.EventLoop;
+import jakarta.inject.Inject;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a member that its disk was replaced: the cluster knows it by another incarnation, and ignores its responses.
+ * The member cannot see that in its own log, because the leader never gets to send it the new configuration.
+ *
+ * <p>The leader therefore sends its committed configuration, as it would answer a server with an empty log. The echo
+ * names the stale incarnation and is never a nonce, so earlier releases and other incarnations treat the message as a
+ * late answer. This only reports; the algorithm already excludes the member. Thread-safe.
+ */
+@NodeScope
+final class StaleDiskDetector {
+
+    /** Responses of a former incarnation may arrive late, but do not keep arriving for so many election timeouts. */
+    private static final int TIMEOUTS_UNTIL_NOTICE = 2;
+
+    private record Sighting(Incarnation incarnation, long since) {}
+
+    private final NodeSettings settings;
+    private final Incarnation incarnation;
+    private final Peers peers;
+    private final RaftLoop raftLoop;
+    private final EventLoop clock;
+    private final Map<NodeId, Sighting> sightings = new HashMap<>();
+
+    /** The index of a committed configuration that names another incarnation of this node; 0 if none is known. */
+    private volatile long replacedAt;
+
+    @Inject
+    StaleDiskDetector(NodeSettings settings, RecoveredLog log, Peers peers, RaftLoop raftLoop, NodeLoops loops) {
+        this.settings = settings;
+        this.incarnation = log.incarnation();
+        this.peers = peers;
+        this.raftLoop = raftLoop;
+        this.clock = loops.raft();
+    }
+
+    /** Examines a message on its way to the core. */
+    void observe(NodeId from, Message message) {
+        if (message instanceof Message.Counted response && isReplaced(peers.configuration(), from, response.sender())) {
+            notifyIfPersistent(from, response.sender());
+        } else if (message instanceof Message.IntroduceResponse notice
+                && notice.echo() == echoFor(incarnation)
+                && isReplaced(notice.configuration(), settings.self(), incarnation)) {
+            replacedAt = notice.index();
+        }
+    }
+
+    private synchronized void notifyIfPersistent(NodeId member, Incarnation stale) {
+        NodeStatus status = raftLoop.status();
+        if (!status.isLeader() || status.commitIndex() < status.configurationIndex()) {
+            return;
+        }
+        long now = clock.nanoTime();
+        Sighting first = sightings.get(member);
+        if (first == null || !first.incarnation().equals(stale)) {
+            sightings.keySet().removeIf(id -> !peers.isMember(id));
+            sightings.put(member, new Sighting(stale, now));
+        } else if (now - first.since()
+                >= TIMEOUTS_UNTIL_NOTICE * settings.config().electionTimeout().toNanos()) {
+            sightings.remove(member);
+            peers.send(
+                    member,
+                    new Message.IntroduceResponse(status.configuration(), status.configurationIndex(), echoFor(stale)));
+        }
+    }
+
+    /** Nonces begin below 2^62, and grow by one. */
+    private static long echoFor(Incarnation stale) {
+        return (3L << 61) | (stale.value().getLeastSignificantBits() & Long.MAX_VALUE);
+    }
+
+    private static boolean isReplaced(Configuration configuration, NodeId id, Incarnation incarnation) {
+        return !configuration.isOf(id, incarnation) && configuration.concerns(id);
+    }
+
+    /** Why this node is ignored, and the remedy; null if it is not, or a later configuration has added it again. */
+    @Nullable
+    String exclusion(NodeStatus status) {
+        long index = replacedAt;
+        if (index == 0
+                || (status.configurationIndex() > index
+                        && !isReplaced(status.configuration(), settings.self(), incarnation))) {
+            return null;
+        }
+        String remedy = settings.limits().isShared()
+                ? "give it an empty replica: run 'raftkit group remove " + settings.group() + " --host "
+                        + settings.self() + "', then 'raftkit group repair " + settings.self() + "'"
+                : "start it with empty directories, and the leader re-adds it";
+        return settings + " runs on an outdated disk and cannot catch up: its cluster knows it by another incarnation"
+                + " than " + incarnation + ". Start it with the disk with which it was last added, or " + remedy;
+    }
+}
