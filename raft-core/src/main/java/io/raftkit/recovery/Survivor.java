@@ -19,12 +19,12 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.startup.MarkedLog;
 import io.raftkit.runtime.startup.StartingPoint;
+import io.raftkit.runtime.startup.StoreAssessment;
 import io.raftkit.runtime.startup.StoreCheck;
+import io.raftkit.runtime.startup.StoreDescription;
 import io.raftkit.runtime.state.ApplicationState;
-import io.raftkit.runtime.state.Outvoted;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.LogWrite;
@@ -68,6 +68,7 @@ public final class Survivor implements AutoCloseable {
 
     private final Evidence evidence;
     private final StartingPoint start;
+    private final @Nullable String divergence;
     private final Verifier ofState;
 
     private Survivor(
@@ -76,11 +77,12 @@ public final class Survivor implements AutoCloseable {
         this.snapshots = snapshots;
         this.offline = new OfflineLog(this.log);
         try {
-            StatePosition position = onDisk == null ? null : StatePosition.of(onDisk);
-            long stateIndex = StoreCheck.indexOfOwn(position, group, self);
-            RecoveredLog recovered = offline.recover(group, self, stateIndex);
-            Snapshot latest = new StoreCheck(self, log, recovered, position).latestOfOwn(snapshots, group);
-            start = StartingPoint.of(onDisk, recovered, snapshots, latest);
+            StoreCheck stores = new StoreCheck(
+                    group, self, onDisk == null ? StoreDescription.State.onHeap() : StoreDescription.State.of(onDisk));
+            RecoveredLog recovered = offline.recover(group, self, stores.stateIndex());
+            StoreAssessment assessment = stores.claimAndAssess(log, recovered, snapshots);
+            start = assessment.startingPoint();
+            divergence = assessment.findings().get(StoreAssessment.Finding.DIVERGED);
             ofState = onDisk == null ? Verifier.NONE : onDisk.verifier();
             Snapshot snapshot = start.snapshot();
             RecoveredState state = new RecoveredState(recovered, snapshot, List.of(), null);
@@ -134,12 +136,10 @@ public final class Survivor implements AutoCloseable {
      * have outvoted counts as damaged.
      */
     public Optional<String> damage() {
+        if (divergence != null) {
+            return Optional.of("it was outvoted: " + divergence);
+        }
         try {
-            Snapshot from = start.snapshot();
-            Optional<Outvoted> mark = Outvoted.of(evidence.node(), snapshots.note(), from == null ? 0 : from.index());
-            if (mark.isPresent()) {
-                return Optional.of("it was outvoted: " + mark.get().difference().description());
-            }
             return start.damage() == null ? ofState.verify() : Optional.of(start.damage());
         } catch (IOException e) {
             return Optional.of("its state cannot be read: " + e);

@@ -26,11 +26,13 @@ import io.raftkit.runtime.session.StatePosition;
 import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.startup.StartingPoint;
 import io.raftkit.runtime.startup.StoreCheck;
+import io.raftkit.runtime.startup.StoreDescription;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.StateTrust;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NodeListener;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SessionLink;
 import io.raftkit.spi.Transport;
 import java.time.Duration;
@@ -152,19 +154,19 @@ public final class NodeRuntime implements AutoCloseable {
             // Recover from the stores: nothing is sent or received yet.
             ApplicationState application = ports.application();
             NodeLoops loops = new NodeLoops(ports.loops(), ports.transport(), settings);
-            StatePosition position = StatePosition.of(application);
+            StoreDescription.State state = StoreDescription.State.of(application);
+            StoreCheck stores = new StoreCheck(settings.group(), settings.self(), state);
             RecoveredLog log = ports.log()
                     .recover(new LogStore.Context(
                             settings.group(),
                             settings.self(),
                             loops.disk(),
                             early.diskPolicy(),
-                            StoreCheck.indexOfOwn(position, settings.group(), settings.self()),
+                            stores.stateIndex(),
                             settings.levels().features(),
                             this::featuresInUse));
-            Snapshot latest = new StoreCheck(settings.self(), ports.log(), log, position)
-                    .latestOfOwn(ports.snapshots(), settings.group());
-            StartingPoint start = StartingPoint.of(application, log, ports.snapshots(), latest);
+            StartingPoint start =
+                    stores.claimAndAssess(ports.log(), log, ports.snapshots()).startingPoint();
             Snapshot beginning = start.snapshot();
             application.claim(settings.toString(), beginning != null);
             isMachineClaimed = true;
@@ -184,7 +186,7 @@ public final class NodeRuntime implements AutoCloseable {
                     .connect(wired.applier()::compactLog, () -> wired.changes().transferLeadership(null, false));
 
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
-            noteFirstState(wired, position, log, beginning);
+            noteFirstState(wired, state.position(), log, beginning);
             wired.damageWatch().start(start);
             if (ports.loops() instanceof SkippingLoops skipping) {
                 skipping.connect(wired.timers()::skipTo);
@@ -278,6 +280,7 @@ public final class NodeRuntime implements AutoCloseable {
     /** Watches the loops that run application code from the disk loop, which runs none. */
     private void watch(NodeComponent started, NodeLoops loops) {
         Duration limit = settings.config().electionTimeout();
+        var unused = RiskSource.of(ports.log()); // the first call lets a log begin to watch its files
         new ApplyWatch(settings, early, started).start();
         if (!ports.listener().equals(NodeListener.NONE)) {
             EventReporter reporter = early.reporter();

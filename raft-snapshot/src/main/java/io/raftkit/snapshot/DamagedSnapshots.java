@@ -1,12 +1,16 @@
 package io.raftkit.snapshot;
 
 import io.raftkit.damage.DamageRecord;
+import io.raftkit.damage.SnapshotHeaders;
 import io.raftkit.model.Snapshot;
 import io.raftkit.spi.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The snapshots of a store that were found damaged. They stay in place until there is a new one, because a start that is
  * refused changes no file, and one that waits for a peer's snapshot needs their header.
  */
-final class DamagedSnapshots extends DamageRecord {
+final class DamagedSnapshots extends DamageRecord implements SnapshotHeaders {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
 
     private final SnapshotStore store;
@@ -88,6 +92,26 @@ final class DamagedSnapshots extends DamageRecord {
             keepAside(kept);
         }
         return found;
+    }
+
+    @Override
+    public List<SnapshotHeaders.Header> headers() throws IOException {
+        List<SnapshotHeaders.Header> headers = new ArrayList<>();
+        for (Path file : files.isMissing() ? List.<Path>of() : files.newestFirst()) {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                SnapshotHeader header = SnapshotHeader.read(channel, file);
+                SnapshotHeader.Owner owner = header.owner();
+                headers.add(new SnapshotHeaders.Header(
+                        file,
+                        header.metadata(),
+                        owner == null ? null : owner.group(),
+                        owner == null ? null : owner.node(),
+                        header.incarnation()));
+            } catch (DamagedSnapshotException | NoSuchFileException e) {
+                LOG.debug("Skipping {}: its header is corrupt, or a running node has deleted it", file, e);
+            }
+        }
+        return headers;
     }
 
     @Override

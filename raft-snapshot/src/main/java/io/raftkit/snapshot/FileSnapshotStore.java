@@ -137,7 +137,11 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskS
     }
 
     private boolean isUnused() {
-        return isOfReplica && files.isMissing();
+        boolean isMissing = isOfReplica && files.isMissing();
+        if (isMissing) {
+            damaged.requireNewest(inspected.keySet()); // the directory may have been deleted
+        }
+        return isMissing;
     }
 
     /**

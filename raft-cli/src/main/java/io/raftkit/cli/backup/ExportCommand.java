@@ -1,13 +1,19 @@
 package io.raftkit.cli.backup;
 
+import io.raftkit.error.StorageException;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.startup.StoreAssessment.Finding;
+import io.raftkit.runtime.startup.StoreDescription;
+import io.raftkit.server.setup.BadInputException;
+import io.raftkit.server.setup.ErrorText;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
+import io.raftkit.storage.mapdb.LogInspection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,7 +81,7 @@ final class ExportCommand implements Callable<Integer> {
         Path log = data.resolve("log");
         Optional<Path> newest = SnapshotArchive.newest(directory);
         if (newest.isPresent()) {
-            return copy(newest.get(), Files.isDirectory(log) ? List.of(LATER_WRITES) : List.of());
+            return export(newest.get());
         }
         ServerDirectory.refuseCustomStores(data);
         if (!Files.isDirectory(log)) {
@@ -96,13 +102,39 @@ final class ExportCommand implements Callable<Integer> {
             throw new IOException("group " + name + " has no snapshot in " + data + ": start the host, and use"
                     + " 'raftkit backup --group " + name + "'");
         }
-        return copy(newest.get(), List.of(LATER_WRITES));
+        return export(newest.get());
+    }
+
+    /** Tolerates an unreadable log or a gap, because an export may be the last way to save the data. */
+    private int export(Path snapshot) throws IOException {
+        List<String> notes = new ArrayList<>();
+        StoreDescription.Log log = null;
+        if (group != null || Files.isDirectory(data.resolve("log"))) {
+            notes.add(LATER_WRITES);
+            try {
+                log = readLog(data.resolve("log"));
+            } catch (IOException | StorageException | BadInputException e) {
+                notes.add("Check the cluster id: the snapshot was not compared with the log. " + ErrorText.of(e));
+            }
+        }
+        Path directory = Objects.requireNonNull(snapshot.toAbsolutePath().getParent());
+        new StoredFiles(directory, log)
+                .assessUpTo(
+                        SnapshotArchive.describe(snapshot).index(),
+                        StoredFiles.unreadState(directory.resolveSibling("state")))
+                .tolerateOnly(Finding.GAP);
+        return copy(snapshot, notes);
+    }
+
+    private StoreDescription.Log readLog(Path log) throws IOException {
+        StoredEntries entries =
+                new StoredEntries(log, group == null ? LogInspection.owner(log).group() : group);
+        StoppedReplica.requireEntriesIn(log, entries.report());
+        return entries.describe();
     }
 
     private int copy(Path snapshot, List<String> notes) throws IOException {
         Snapshot described = SnapshotArchive.describe(snapshot);
-        SnapshotWork.requireNotOutvoted(
-                Objects.requireNonNull(snapshot.toAbsolutePath().getParent()), described.index());
         Snapshot copied =
                 SnapshotWork.withProgress(described, progress -> SnapshotArchive.copy(snapshot, file, progress));
         return work.done(copied, "exported " + SnapshotWork.describe(copied) + " to " + file, notes);

@@ -5,6 +5,8 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.recovery.Rewind;
+import io.raftkit.runtime.startup.StoreAssessment.Finding;
+import io.raftkit.runtime.startup.StoreDescription;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.server.setup.ServerDirectory;
@@ -18,12 +20,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class History {
      *
      * @param path a snapshot file, or the directory of a state on disk
      */
-    record Start(Path path, SnapshotMetadata position) {
+    record Start(Path path, SnapshotMetadata position, StoreDescription.State state) {
         long index() {
             return position.lastIncluded().index();
         }
@@ -45,6 +45,7 @@ final class History {
     private final StoredEntries entries;
     private final Path snapshots;
     private final Path state;
+    private final StoredFiles stored;
     private final Consumer<String> notes;
 
     /** {@code elsewhere} is the directory of a state on disk that is not in the data directory. */
@@ -67,6 +68,7 @@ final class History {
         Path files = isOfHost ? StoppedReplica.files(data, owner.group(), owner.incarnation()) : data;
         snapshots = files.resolve("snapshots");
         state = elsewhere == null ? files.resolve("state") : elsewhere;
+        stored = new StoredFiles(snapshots, entries.describe());
     }
 
     StoredEntries entries() {
@@ -89,9 +91,12 @@ final class History {
      */
     Optional<Start> startFor(Cut cut, @Nullable Path backup) throws IOException {
         Start earliest = null;
-        for (Path file : backup == null ? newestFirst() : List.of(backup)) {
+        for (Path file : backup == null ? stored.newestFirst() : List.of(backup)) {
             Start start = backup == null ? snapshot(file) : backup(file);
             if (start != null && cut.keeps(start.index(), start.position().timestamp())) {
+                if (backup == null) {
+                    requireUsable(start.index(), start.state());
+                }
                 return Optional.of(start);
             }
             earliest = start == null ? earliest : start;
@@ -105,7 +110,11 @@ final class History {
         }
         Start onDisk = stateOnDisk();
         if (onDisk != null && cut.keeps(onDisk.index(), onDisk.position().timestamp())) {
+            requireUsable(onDisk.index(), onDisk.state());
             return Optional.of(onDisk);
+        }
+        if (backup == null) { // names the cause if the snapshots are foreign or moved
+            stored.assess(StoredFiles.unreadState(state)).tolerateOnly(Finding.CORRUPT, Finding.GAP, Finding.DIVERGED);
         }
         String reach = Stream.of(earliest, onDisk)
                 .filter(Objects::nonNull)
@@ -117,20 +126,14 @@ final class History {
                 + " after that entry with --from, try the directory of another member, or restore a backup");
     }
 
-    private List<Path> newestFirst() throws IOException {
-        List<Path> found = new ArrayList<>();
-        if (Files.isDirectory(snapshots)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshots, "snapshot-*.raft")) {
-                files.forEach(found::add);
-            }
-        }
-        found.sort(Comparator.reverseOrder());
-        return found;
+    /** Corrupt snapshots do not matter, because they were skipped. */
+    private void requireUsable(long index, StoreDescription.State onDisk) throws IOException {
+        stored.assessUpTo(index, onDisk).tolerateOnly(Finding.CORRUPT);
     }
 
     private @Nullable Start snapshot(Path file) {
         try {
-            return ifContinued(file, SnapshotArchive.verify(file, read -> {}).metadata());
+            return ifContinued(file, stored.verify(file).metadata(), StoreDescription.State.onHeap());
         } catch (IOException e) {
             notes.accept("A snapshot is left out: " + ErrorText.of(e));
             return null;
@@ -140,7 +143,7 @@ final class History {
     /** Only an entry that is still in the log shows, by its time, that the backup is of the same cluster. */
     private Start backup(Path file) throws IOException {
         Snapshot saved = SnapshotArchive.verify(file, read -> {});
-        Start start = ifContinued(file, saved.metadata());
+        Start start = ifContinued(file, saved.metadata(), StoreDescription.State.onHeap());
         LogId base = entries.report().shape().base();
         if (start == null || start.index() == base.index()) {
             throw new BadInputException("--from " + file + " ends with entry " + saved.lastIncluded() + ", which is not"
@@ -159,22 +162,18 @@ final class History {
             copy(state, copy);
             try (PositionOnly opened = PositionOnly.open(copy)) {
                 Optional<SnapshotMetadata> position = Rewind.positionOf(opened);
-                return position.isEmpty() ? null : ifContinued(state, position.get());
+                return position.isEmpty()
+                        ? null
+                        : ifContinued(state, position.get(), StoreDescription.State.at(opened.position()));
             }
         } finally {
             ServerDirectory.delete(copy);
         }
     }
 
-    private @Nullable Start ifContinued(Path path, SnapshotMetadata position) throws IOException {
-        AtomicBoolean isContinued = new AtomicBoolean(
-                position.lastIncluded().equals(entries.report().shape().base()));
-        entries.forEach(entry -> {
-            if (entry.id().equals(position.lastIncluded())) {
-                isContinued.set(entry.timestamp() == position.timestamp());
-            }
-        });
-        return isContinued.get() ? new Start(path, position) : null;
+    private @Nullable Start ifContinued(Path path, SnapshotMetadata position, StoreDescription.State onDisk)
+            throws IOException {
+        return entries.describe().continues(position) ? new Start(path, position, onDisk) : null;
     }
 
     /** Copies a directory durably. */
@@ -193,9 +192,5 @@ final class History {
             }
         }
         DurableFiles.syncDirectory(to);
-    }
-
-    Path snapshots() {
-        return snapshots;
     }
 }

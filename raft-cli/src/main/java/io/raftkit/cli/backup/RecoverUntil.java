@@ -114,9 +114,6 @@ final class RecoverUntil {
         history.entries().forEach(cut::add);
         LogReport log = history.entries().report();
         Optional<History.Start> start = history.startFor(cut, backup);
-        if (start.isPresent() && !start.get().path().equals(backup)) {
-            SnapshotWork.requireNotOutvoted(history.snapshots(), start.get().index());
-        }
         String last = Cut.describe(log.shape().last(), cut.lastTimestamp());
         LogEntry firstLost = cut.firstLost()
                 .orElseThrow(() -> new BadInputException(

@@ -4,12 +4,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.model.GroupId;
-import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.state.Outvoted;
-import io.raftkit.snapshot.FileSnapshotStore;
 import io.raftkit.snapshot.SnapshotArchive;
-import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,17 +111,5 @@ final class SnapshotWork {
         return millis == 0
                 ? Optional.empty()
                 : Optional.of(Instant.ofEpochMilli(millis).toString());
-    }
-
-    /** Refuses the state up to {@code index} of a server that was outvoted. */
-    static void requireNotOutvoted(Path snapshots, long index) throws IOException {
-        try (SnapshotStore store = FileSnapshotStore.open(snapshots)) {
-            Optional<Outvoted> mark = Outvoted.of(NodeId.of("it"), store.note(), index);
-            if (mark.isPresent()) {
-                throw new IOException("the server of " + snapshots + " was outvoted: "
-                        + mark.get().difference().description()
-                        + ". Use the directory of another member, or 'raftkit member accept' after a false alarm");
-            }
-        }
     }
 }

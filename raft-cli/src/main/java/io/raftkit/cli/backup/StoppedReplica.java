@@ -48,7 +48,7 @@ final class StoppedReplica implements StoppedServer.Stores {
 
     /** Refuses a group whose entries are not in the host's log. */
     static void requireEntriesIn(Path directory, LogReport report) {
-        if (report.shape().hardState().term() == Long.MAX_VALUE) { // how a host marks such a group
+        if (StoredEntries.hasOwnLog(report)) {
             throw new BadInputException("group " + report.owner().group() + " has a log of its own, which is not in "
                     + directory + ": name that log's data directory with --data. This command cannot read custom"
                     + " stores");

@@ -1,14 +1,16 @@
 package io.raftkit.cli.backup;
 
+import io.raftkit.error.DamagedStateException;
+import io.raftkit.error.StorageException;
 import io.raftkit.memory.MemorySnapshotStore;
 import io.raftkit.model.GroupId;
-import io.raftkit.model.LogId;
 import io.raftkit.recovery.Evidence;
 import io.raftkit.recovery.Survivor;
+import io.raftkit.runtime.startup.StoreAssessment;
+import io.raftkit.runtime.startup.StoreDescription;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.snapshot.FileSnapshotStore;
-import io.raftkit.snapshot.SnapshotArchive;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.storage.mapdb.LogInspection;
@@ -17,8 +19,6 @@ import io.raftkit.storage.mapdb.MapDbLogStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The locked directory of a server that does not run, opened without its state machine. */
@@ -94,10 +94,21 @@ record StoppedServer(Path path, Stores directory, @Nullable PositionOnly state, 
             Path onDisk = elsewhere == null ? directory.state() : elsewhere;
             if (PositionOnly.existsIn(onDisk)) {
                 state = PositionOnly.open(onDisk);
-            } else {
-                requireSnapshot(path, directory, log.shape().base());
             }
-            return new StoppedServer(path, directory, state, survivor(directory, log.owner(), state));
+            try {
+                return new StoppedServer(path, directory, state, survivor(directory, log.owner(), state));
+            } catch (StorageException e) {
+                if (state != null || e instanceof DamagedStateException || !hasGap(path, directory, log)) {
+                    throw e;
+                }
+                throw new BadInputException(
+                        "the log in " + path + " begins after entry "
+                                + log.shape().base()
+                                + ", but no snapshot or state there reaches that entry: name the directory of a"
+                                + " MapDbState or RocksDbState with --state. With another store, call"
+                                + " io.raftkit.recovery.Survivor in your program",
+                        e);
+            }
         } catch (IOException | RuntimeException e) {
             close(directory, state);
             throw e;
@@ -113,20 +124,16 @@ record StoppedServer(Path path, Stores directory, @Nullable PositionOnly state, 
         return new StoppedReplica(path, group);
     }
 
-    /** The members may be recorded only in the part that has replaced the beginning of the log. */
-    private static void requireSnapshot(Path path, Stores directory, LogId base) throws IOException {
-        Optional<Path> newest = Files.isDirectory(directory.snapshots())
-                ? SnapshotArchive.newest(directory.snapshots())
-                : Optional.empty();
-        long covered =
-                newest.isEmpty() ? 0 : SnapshotArchive.describe(newest.get()).index();
-        List<Path> all =
-                Files.isDirectory(directory.snapshots()) ? SnapshotArchive.list(directory.snapshots()) : List.of();
-        if (covered < base.index() && newest.equals(all.stream().findFirst())) { // otherwise Survivor names the damage
-            throw new BadInputException("the log in " + path + " begins after entry " + base + ", but no snapshot or"
-                    + " state there reaches that entry: name the directory of a MapDbState or RocksDbState with"
-                    + " --state. With another store, call io.raftkit.recovery.Survivor in your program");
+    private static boolean hasGap(Path path, Stores directory, LogReport report) throws IOException {
+        if (!report.isSound()) {
+            return false;
         }
+        StoreDescription.Log log =
+                new StoredEntries(path.resolve("log"), report.owner().group()).describe();
+        return new StoredFiles(directory.snapshots(), log)
+                .assess(StoreDescription.State.onHeap())
+                .findings()
+                .containsKey(StoreAssessment.Finding.GAP);
     }
 
     private static Survivor survivor(Stores of, LogReport.Owner owner, @Nullable PositionOnly state) {

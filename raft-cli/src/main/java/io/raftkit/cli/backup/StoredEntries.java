@@ -1,23 +1,29 @@
 package io.raftkit.cli.backup;
 
+import io.raftkit.model.EntryType;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.LogEntry;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.runtime.startup.LogMark;
+import io.raftkit.runtime.startup.StoreDescription;
 import io.raftkit.server.setup.ServerDirectory;
 import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.StoredBatch;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /**
  * The entries of a log, read from its files without a lock and without changes. The first reading finds the entries that
  * later writes have replaced, and each further one leaves them out.
  */
-final class StoredEntries {
+public final class StoredEntries {
     private final Path log;
     private final GroupId group;
     private final LogReport report;
@@ -25,11 +31,13 @@ final class StoredEntries {
     /** For each batch that removes entries, the last index that it keeps. Both numbers ascend. */
     private final NavigableMap<Long, Long> truncations = new TreeMap<>();
 
+    private final NavigableMap<Long, LogEntry> configurations = new TreeMap<>();
+
     private long lastIndex;
     private long lastSequence;
 
     /** Fails if the log is damaged. */
-    StoredEntries(Path log, GroupId group) throws IOException {
+    public StoredEntries(Path log, GroupId group) throws IOException {
         this.log = log;
         this.group = group;
         this.report = ServerDirectory.requireInUse(sound(LogInspection.forEachBatch(log, group, this::note)));
@@ -42,14 +50,58 @@ final class StoredEntries {
         return report;
     }
 
+    /** Whether a host has marked this group as one whose entries are not in the shared log. */
+    public static boolean hasOwnLog(LogReport group) {
+        return group.shape().hardState().term() == Long.MAX_VALUE;
+    }
+
     private void note(StoredBatch batch) {
         long kept = batch.after().index();
         if (kept < lastIndex) {
             truncations.values().removeIf(earlier -> earlier >= kept);
             truncations.put(batch.sequence(), kept);
         }
+        configurations.tailMap(kept, false).clear();
+        for (LogEntry entry : batch.entries()) {
+            if (entry.type() == EntryType.CONFIGURATION) {
+                configurations.put(entry.index(), entry);
+            }
+        }
         lastIndex = kept + batch.entries().size();
         lastSequence = Math.max(lastSequence, batch.sequence());
+    }
+
+    /** The log as a start would recover it. */
+    public StoreDescription.Log describe() {
+        LogReport.Shape shape = report.shape();
+        return describe(
+                log,
+                report.owner(),
+                new RecoveredLog(
+                        report.owner().incarnation(),
+                        null,
+                        shape.hardState(),
+                        shape.base(),
+                        shape.termStarts(),
+                        shape.last().index(),
+                        0,
+                        List.copyOf(configurations
+                                .tailMap(shape.base().index(), false)
+                                .values())));
+    }
+
+    /** Describes a log that was read already. Looking up a timestamp reads its files again. */
+    public static StoreDescription.Log describe(Path log, LogReport.Owner owner, RecoveredLog stored) {
+        return new StoreDescription.Log(owner.group(), owner.node(), LogMark.usable(stored, owner.node()), index -> {
+            LongStream.Builder written = LongStream.builder();
+            sound(LogInspection.forEachBatch(
+                    log,
+                    owner.group(),
+                    batch -> batch.entries().stream()
+                            .filter(entry -> entry.index() == index)
+                            .forEach(entry -> written.add(entry.timestamp()))));
+            return written.build().reduce((replaced, later) -> later);
+        });
     }
 
     LogReport report() {

@@ -68,9 +68,10 @@ final class LogOptions {
         StoredStates beside = new StoredStates();
         beside.listSetAside(log());
         if (!log().equals(data)) {
-            boolean isOfHost = LogInspection.isShared(log());
-            for (LogReport log : logs) {
-                beside.verify(data, log, isOfHost);
+            if (LogInspection.isShared(log())) {
+                beside.verifyGroups(data, logs);
+            } else {
+                beside.verifyNode(data, logs.iterator().next());
             }
             if (isWholeHost()) {
                 beside.skipOtherGroups(data);

@@ -2,36 +2,45 @@ package io.raftkit.cli.inspect;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.backup.RocksDbStates;
+import io.raftkit.cli.backup.StoredEntries;
+import io.raftkit.cli.backup.StoredFiles;
 import io.raftkit.cli.terminal.Output;
 import io.raftkit.damage.DamageRecord;
 import io.raftkit.damage.StateDamage;
 import io.raftkit.error.DamagedStateException;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
-import io.raftkit.model.LogId;
-import io.raftkit.model.NodeId;
-import io.raftkit.runtime.startup.StoreCheck;
-import io.raftkit.runtime.state.Outvoted;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.runtime.startup.LogBinding;
+import io.raftkit.runtime.startup.StoreDescription;
 import io.raftkit.server.setup.BadInputException;
 import io.raftkit.server.setup.ErrorText;
-import io.raftkit.snapshot.FileSnapshotStore;
-import io.raftkit.snapshot.SnapshotArchive;
-import io.raftkit.spi.SnapshotStore;
+import io.raftkit.server.setup.ServerDirectory;
+import io.raftkit.storage.mapdb.LogInspection;
 import io.raftkit.storage.mapdb.LogReport;
 import io.raftkit.storage.mapdb.MapDbState;
+import io.raftkit.storage.mapdb.shared.SharedSurvey;
 import io.raftkit.storage.rocksdb.RocksDbState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Verifies the snapshots and states beside a log, and that the log continues one of them. */
 final class StoredStates {
+
+    private static final String STORED_ELSEWHERE =
+            ". If the server keeps its snapshots or state elsewhere, pass only the directory of its log as --data";
+
     private final List<LogReport.Damage> damages = new ArrayList<>();
     private final List<String> unverified = new ArrayList<>();
     private final List<Path> setAside = new ArrayList<>();
@@ -39,31 +48,68 @@ final class StoredStates {
     private int snapshots;
     private int states;
 
-    /** Verifies those of a lone node, or of one group of a host. */
-    void verify(Path data, LogReport log, boolean isOfHost) throws IOException {
-        Path directory = isOfHost
-                ? data.resolve("groups")
-                        .resolve(log.owner().group() + "-" + log.owner().incarnation())
-                : data;
-        visited.add(directory);
-        if (isOfHost) {
-            skip(directory.resolve("log"), "is a group's own log");
-        }
-        int findings = damages.size() + unverified.size();
-        Path state = directory.resolve("state");
-        long covered = Math.max(verifySnapshots(directory.resolve("snapshots")), verifyState(state));
-        LogId base = log.shape().base();
-        if (covered < base.index() && findings == damages.size() + unverified.size()) {
-            String gap = "the log begins after entry " + base + ", and no snapshot or state there reaches it";
-            if (isState(state)) {
-                damages.add(new LogReport.Damage(directory, 0, directory + " is damaged: " + gap));
-            } else {
-                unverified.add(directory + ": " + gap + ". Unless the server has other stores, it cannot start");
+    /** Verifies the files of a standalone node. */
+    void verifyNode(Path data, LogReport report) throws IOException {
+        StoreDescription.Log log = report.isSound()
+                ? new StoredEntries(data.resolve("log"), report.owner().group()).describe()
+                : null;
+        verifyOwner(data, log);
+        verify(data, log);
+    }
+
+    /** Makes the checks of a server before it opens its stores, such as that for an unfinished restore. */
+    private void verifyOwner(Path data, StoreDescription.@Nullable Log standalone) throws IOException {
+        Path log = data.resolve("log");
+        try {
+            ServerDirectory.requireOwnedBy(data, LogInspection.owner(log).node(), LogInspection.isShared(log));
+            if (standalone != null) {
+                new LogBinding(data).requireFits(standalone.content());
             }
+        } catch (StorageException | BadInputException e) {
+            cannotStart(data, String.valueOf(e.getMessage()));
         }
     }
 
-    /** Notes the groups of a host that {@link #verify} was not called for. */
+    /** Verifies the files of these groups of a host. */
+    void verifyGroups(Path data, Collection<LogReport> reports) throws IOException {
+        verifyOwner(data, null);
+        Path shared = data.resolve("log");
+        Map<GroupId, RecoveredLog> logs = SharedSurvey.replicasIn(shared);
+        for (LogReport report : reports) {
+            LogReport.Owner owner = report.owner();
+            Path directory = data.resolve("groups").resolve(owner.group() + "-" + owner.incarnation());
+            visited.add(directory);
+            skip(directory.resolve("log"), "is a group's own log");
+            RecoveredLog log = logs.get(owner.group());
+            boolean isShared = !StoredEntries.hasOwnLog(report);
+            verify(directory, log != null && isShared ? StoredEntries.describe(shared, owner, log) : null);
+        }
+    }
+
+    private void verify(Path directory, StoreDescription.@Nullable Log log) throws IOException {
+        StoredFiles files = new StoredFiles(directory.resolve("snapshots"), log);
+        listSetAside(directory.resolve("snapshots"));
+        verifySnapshots(files);
+        Path state = directory.resolve("state");
+        StoreDescription.State read = verifyState(state);
+        files.assess(read == null || log == null ? StoredFiles.unreadState(state) : read)
+                .findings()
+                .forEach((finding, description) -> {
+                    switch (finding) {
+                        case FOREIGN -> cannotStart(directory, description);
+                        case GAP -> cannotStart(directory, description + STORED_ELSEWHERE);
+                        case MOVED -> unverified.add(directory.resolve("snapshots") + ": " + description);
+                        case DIVERGED -> unverified.add("the state was outvoted: " + description);
+                        case CORRUPT -> {} // each corrupt file is listed already
+                    }
+                });
+    }
+
+    private void cannotStart(Path directory, String reason) {
+        damages.add(new LogReport.Damage(directory, 0, "a node cannot start from " + directory + ": " + reason));
+    }
+
+    /** Notes the groups of a host that {@link #verifyGroups} was not called for. */
     void skipOtherGroups(Path data) throws IOException {
         if (Files.isDirectory(data.resolve("groups"))) {
             try (Stream<Path> groups = Files.list(data.resolve("groups"))) {
@@ -82,14 +128,10 @@ final class StoredStates {
         }
     }
 
-    /** Returns the last entry of the newest intact one. */
-    private long verifySnapshots(Path directory) throws IOException {
-        listSetAside(directory);
-        long covered = 0;
-        for (Path file : Files.isDirectory(directory) ? SnapshotArchive.list(directory) : List.<Path>of()) {
+    private void verifySnapshots(StoredFiles files) throws IOException {
+        for (Path file : files.newestFirst()) {
             try {
-                covered = Math.max(
-                        covered, SnapshotArchive.verify(file, read -> {}).index());
+                files.verify(file);
                 snapshots++;
             } catch (IOException e) {
                 if (Files.exists(file)) { // otherwise the server has replaced it meanwhile
@@ -97,14 +139,6 @@ final class StoredStates {
                 }
             }
         }
-        try (SnapshotStore store = FileSnapshotStore.open(directory)) {
-            if (!store.note().equals(Outvoted.MOVED)) {
-                Outvoted.of(NodeId.of("it"), store.note(), covered)
-                        .ifPresent(mark -> unverified.add(
-                                "the state was outvoted: " + mark.difference().description()));
-            }
-        }
-        return covered;
     }
 
     private static boolean isState(Path directory) {
@@ -113,17 +147,17 @@ final class StoredStates {
                 || Files.exists(directory.resolve("checksums"));
     }
 
-    /** Returns its last entry; 0 if that is not known. */
-    private long verifyState(Path directory) throws IOException {
+    /** Returns null if there is no state that can be read. */
+    private StoreDescription.@Nullable State verifyState(Path directory) throws IOException {
         listSetAside(directory);
         if (!isState(directory)) {
             skip(directory, "is neither a MapDbState nor a RocksDbState");
-            return 0;
+            return null;
         }
         try {
-            long index = StoreCheck.indexOf(verifiedPosition(directory));
+            StoreDescription.State state = StoreDescription.State.at(verifiedPosition(directory));
             states++;
-            return index;
+            return state;
         } catch (DamagedStateException e) {
             damages.add(new LogReport.Damage(directory, 0, String.valueOf(e.getMessage())));
         } catch (StorageException | BadInputException e) { // a server has locked it, or RocksDB is missing
@@ -132,7 +166,7 @@ final class StoredStates {
                             noted -> damages.add(new LogReport.Damage(directory, 0, noted)),
                             () -> unverified.add(String.valueOf(e.getMessage())));
         }
-        return 0;
+        return null;
     }
 
     private static Bytes verifiedPosition(Path directory) throws IOException {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "verify",
         description = "Checks log, snapshots and state, and prints the range of entries, terms, vote and any damage.",
-        footer = {"", "Exit codes: 0 if all durable data is readable, 1 if not, 2 on wrong usage."})
+        footer = {"", "Exit codes: 1 if data is corrupt or a node could not start from it, 2 on wrong usage, else 0."})
 final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private LogOptions options = new LogOptions();

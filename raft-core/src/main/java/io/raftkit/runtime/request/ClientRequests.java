@@ -19,6 +19,7 @@ import io.raftkit.spi.NodeObserver.Request;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -137,6 +138,12 @@ public final class ClientRequests {
     /** See {@code Administration.backup}: waits like a linearizable read, then takes a snapshot and opens it. */
     public CompletableFuture<SnapshotStream> backup() {
         CompletableFuture<SnapshotStream> answer = new RequestFuture<>(this::isOwnThread);
+        openBackup(answer, true);
+        return answer;
+    }
+
+    /** An idle node reuses its last snapshot. If the file was deleted, a second attempt takes a new one. */
+    private void openBackup(CompletableFuture<SnapshotStream> answer, boolean isFirstAttempt) {
         var unused = submit(started -> started.reads()
                         .read(null, false)
                         .thenCompose(fresh -> {
@@ -151,13 +158,18 @@ public final class ClientRequests {
                                             settings.group(), !settings.limits().isShared()));
                         }))
                 .whenComplete((opened, failure) -> {
-                    if (failure != null) {
+                    if (isFirstAttempt && isFileMissing(failure)) {
+                        openBackup(answer, false);
+                    } else if (failure != null) {
                         answer.completeExceptionally(failure);
                     } else if (!answer.complete(opened)) {
                         discard(opened);
                     }
                 });
-        return answer;
+    }
+
+    private static boolean isFileMissing(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof NoSuchFileException || isFileMissing(failure.getCause()));
     }
 
     private static void requireNotOutvoted(StartedNode started) {

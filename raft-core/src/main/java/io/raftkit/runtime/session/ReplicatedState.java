@@ -9,7 +9,6 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.Proposal;
-import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
 import io.raftkit.runtime.checksum.FirstState;
@@ -280,7 +279,7 @@ public final class ReplicatedState {
         return true;
     }
 
-    /** The declarations at a {@link #beginning}. */
+    /** The declarations at the snapshot or state from which a node starts. */
     public static Declarations declarationsAt(Snapshot beginning, ApplicationState application, SnapshotStore store)
             throws IOException {
         StatePosition stored = StatePosition.of(application);
@@ -293,24 +292,5 @@ public final class ReplicatedState {
                     .sessions()
                     .declarations;
         }
-    }
-
-    /**
-     * The point at which a server resumes: after the state that a durable state machine has on disk, or after the
-     * latest snapshot. A crash while a received snapshot was installed can leave a state from before the beginning of
-     * the log, or a log that does not reach the snapshot.
-     *
-     * @param latest the latest snapshot, null if there is none
-     */
-    public static @Nullable Snapshot beginning(
-            ApplicationState application, RecoveredLog log, @Nullable Snapshot latest) {
-        StatePosition stored = StatePosition.of(application);
-        if (stored == null
-                || stored.metadata().lastIncluded().index() < log.base().index()) {
-            return latest;
-        }
-        Snapshot state = stored.asSnapshot();
-        boolean isAhead = latest != null && latest.index() > state.index() && !log.contains(latest.lastIncluded());
-        return isAhead ? latest : state;
     }
 }

@@ -85,6 +85,13 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
 
     @Override
     public Incarnation incarnationFor(RecoveredLog log) {
+        requireFits(log);
+        record(log.incarnation());
+        return log.incarnation();
+    }
+
+    /** Throws {@link StorageException} if the directory belongs to another log. Changes no file. */
+    public void requireFits(RecoveredLog log) {
         String found = log.incarnation().toString();
         Optional<String> recorded = recorded();
 
@@ -101,8 +108,6 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
             throw mismatch(
                     "the node's log " + (log.isEmpty() ? "is empty" : "has the incarnation " + found + ifReplaced));
         }
-        record(log.incarnation());
-        return log.incarnation();
     }
 
     /** Writes the file. A full disk must not stop a start, so a failure leaves that to the next one. */

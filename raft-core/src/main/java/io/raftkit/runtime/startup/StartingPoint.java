@@ -1,19 +1,11 @@
 package io.raftkit.runtime.startup;
 
-import io.raftkit.damage.StateDamage;
+import io.raftkit.damage.SnapshotHeaders;
 import io.raftkit.error.DamagedStateException;
-import io.raftkit.error.StorageException;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.session.ReplicatedState;
-import io.raftkit.runtime.state.ApplicationState;
-import io.raftkit.spi.SnapshotStore;
-import io.raftkit.spi.Verifiable;
-import io.raftkit.spi.Verifier;
+import io.raftkit.runtime.session.StatePosition;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,28 +24,17 @@ import org.jspecify.annotations.Nullable;
  */
 public record StartingPoint(
         @Nullable Snapshot snapshot, @Nullable String damage, boolean hasState) {
-    /**
-     * Reads the snapshot that the node would restore, if its store is {@link Verifiable}. Changes no file.
-     *
-     * @param application null for a state on the heap that is not at hand
-     * @param latest the result of {@link StoreCheck#latestOfOwn}
-     * @throws StorageException if not even the members are known that could mend the damage
-     */
-    public static StartingPoint of(
-            @Nullable ApplicationState application,
-            RecoveredLog log,
-            SnapshotStore snapshots,
-            @Nullable Snapshot latest) {
-        Snapshot usual = application == null ? latest : ReplicatedState.beginning(application, log, latest);
-        String ofState =
-                application == null ? null : application.verifier().damage().orElse(null);
+    /** Chooses among stores that belong together. Null if not even the members are known that could repair them. */
+    static @Nullable StartingPoint of(StoreDescription stored, @Nullable Snapshot latest) throws IOException {
+        RecoveredLog log = stored.log().content();
+        Snapshot usual = withoutDamage(stored.state().position(), log, latest);
+        String ofState = stored.state().damage();
         boolean resumes = usual != null && !usual.equals(latest);
         if (resumes && ofState == null) {
             return new StartingPoint(usual, null, true);
         }
-        Snapshot intact = newestIntact(snapshots, latest, log);
-        String damage =
-                ofState != null ? ofState : Verifiable.of(snapshots).damage().orElse(null);
+        Snapshot intact = latest == null ? null : stored.snapshots().newestIntact(latest);
+        String damage = stored.damage().orElse(null);
         if (damage == null) {
             return new StartingPoint(usual, null, true);
         }
@@ -62,68 +43,65 @@ public record StartingPoint(
         if (reaches && intact != null && log.contains(intact.lastIncluded())) {
             return new StartingPoint(intact, null, true);
         }
-        if (reaches && log.base().index() == 0 && (application == null || !application.isOnDisk())) {
+        if (reaches && log.base().index() == 0 && !stored.state().isOnDisk()) {
             return new StartingPoint(null, null, true); // a state on disk may have begun with data
         }
         if (usual == null
                 ? !reaches || log.base().index() > 0
                 : usual.index() < log.base().index()) {
-            return new StartingPoint(lastCommit(application, log).orElseThrow(() -> refusal(damage)), damage, false);
+            Snapshot lost = positionOfLostState(stored);
+            return lost == null ? null : new StartingPoint(lost, damage, false);
         }
         return new StartingPoint(usual, damage, resumes);
     }
 
-    /** Where a state that cannot be opened has ended, if it belongs to this log. */
-    private static Optional<Snapshot> lastCommit(@Nullable ApplicationState application, RecoveredLog log) {
-        Optional<Snapshot> noted = application != null && application.verifier() instanceof StateDamage files
-                ? files.lastCommit()
-                : Optional.empty();
-        return noted.filter(commit -> log.contains(commit.lastIncluded())
-                && commit.metadata().configuration().members().stream()
-                        .anyMatch(member -> member.incarnation().equals(log.incarnation())));
+    /**
+     * The state on disk, or else the latest snapshot. A crash while a received snapshot was installed can leave a state
+     * from before the beginning of the log, or a log that does not reach the snapshot.
+     */
+    private static @Nullable Snapshot withoutDamage(
+            @Nullable StatePosition position, RecoveredLog log, @Nullable Snapshot latest) {
+        Snapshot state = position == null ? null : position.asSnapshot();
+        if (state == null || state.index() < log.base().index()) {
+            return latest;
+        }
+        boolean isAhead = latest != null && latest.index() > state.index() && !log.contains(latest.lastIncluded());
+        return isAhead ? latest : state;
     }
 
-    private static @Nullable Snapshot newestIntact(
-            SnapshotStore snapshots, @Nullable Snapshot latest, RecoveredLog log) {
-        Snapshot candidate = latest;
-        try {
-            while (candidate != null && candidate.index() >= log.base().index() && isDamaged(candidate, snapshots)) {
-                candidate = snapshots.latest().orElse(null);
-            }
-            return candidate;
-        } catch (IOException e) {
-            throw new StorageException("the snapshots cannot be read: " + e.getMessage(), e);
+    /** The position and members of a state or snapshot that cannot be opened, if it belongs to this log. */
+    private static @Nullable Snapshot positionOfLostState(StoreDescription stored) throws IOException {
+        RecoveredLog log = stored.log().content();
+        Snapshot commit = stored.state().lastCommit();
+        if (commit != null
+                && log.contains(commit.lastIncluded())
+                && commit.metadata().configuration().names(stored.log().self(), log.incarnation())) {
+            return commit;
         }
+        StoreOwnership ownership = new StoreOwnership(stored);
+        for (SnapshotHeaders.Header header : stored.snapshots().headers()) {
+            if (ownership.isInLog(header)) {
+                return header.position();
+            }
+        }
+        return null;
     }
 
-    /** A state machine that has restored a part of a snapshot cannot be emptied, so this reads it first. */
-    private static boolean isDamaged(Snapshot snapshot, SnapshotStore snapshots) throws IOException {
-        if (Verifiable.of(snapshots).equals(Verifier.NONE)) {
-            return false;
-        }
-        try (InputStream state = snapshots.open(snapshot)) {
-            state.transferTo(OutputStream.nullOutputStream());
-            return false;
-        } catch (IOException e) {
-            if (snapshots.list().contains(snapshot)) {
-                throw e;
-            }
-            return true;
-        }
+    /** The last entry that the node does not apply again. */
+    long index() {
+        return snapshot == null ? 0 : snapshot.index();
     }
 
     /** Refuses a start without a state, unless another member can give one. */
     public void requireSource(boolean hasOtherMembers) {
         if (damage != null && !hasState && !hasOtherMembers) {
-            throw refusal(damage);
+            throw new DamagedStateException(withoutSource(damage), null);
         }
     }
 
-    private static StorageException refusal(String damage) {
-        return new DamagedStateException(
-                damage + ". The log continues no intact snapshot, so the node does not start."
-                        + " Nothing was deleted. If other members are intact, give this server empty directories, and"
-                        + " their leader re-adds it; otherwise restore a backup",
-                null);
+    static String withoutSource(String damage) {
+        return damage + ". The log continues no intact snapshot, so the node does not start."
+                + " Nothing was deleted. If other members are intact, give this server empty directories, and"
+                + " their leader re-adds it; otherwise restore a backup";
     }
 }

@@ -168,6 +168,13 @@ public final class ServerDirectory implements RiskSource, AutoCloseable {
         OwnerFile.of(PREFIX + id).writeTo(path);
     }
 
+    /** Throws {@link BadInputException} if the owner file would keep this node or host from starting. */
+    public static void requireOwnedBy(Path path, NodeId id, boolean isHost) throws IOException {
+        if (Files.exists(path.resolve(OWNER))) {
+            requireOwner(path, (isHost ? HOST : PREFIX) + id, name -> true);
+        }
+    }
+
     private static ServerDirectory open(Path path, String owner, Predicate<String> isAllowed) {
         if (path.toString().isEmpty()) {
             throw BadInputException.of("the name of the data directory is empty: set it with {directory}");

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A damaged snapshot is mended from an older one, the live state or a peer; otherwise the start is refused. */
 class DamagedSnapshotTest {
@@ -85,13 +87,19 @@ class DamagedSnapshotTest {
         }
     }
 
-    @Test
-    void aPeerReplacesTheOnlySnapshotAndNothingIsReadUntilThen() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPeerReplacesTheOnlySnapshotAndNothingIsReadUntilThen(boolean isInTrailer) throws IOException {
         try (NodesOnDisk nodes = new NodesOnDisk(root, Kept.ON_HEAP, "n1", "n2", "n3")) {
             nodes.outgrowLog();
             nodes.snapshot("n1");
             List.of("n1", "n2", "n3").forEach(nodes::stop);
-            flipValue(snapshots());
+            if (isInTrailer) {
+                Path file = files(snapshots(), ".raft").get(0);
+                flip(file, (int) Files.size(file) - 1);
+            } else {
+                flipValue(snapshots());
+            }
 
             RaftNode node = nodes.start("n1");
             CompletableFuture<Bytes> early = node.query(Bytes.EMPTY, Consistency.LOCAL);

@@ -118,8 +118,6 @@ enum Slip {
                     boolean isVerified = !part.isEmpty() && !each.disk().isSuspect() && !each.usesSqlite();
                     String damage = each.disk().damage(part, plan.dice());
                     operator.site().note("    " + damage);
-                    isVerified &=
-                            !damage.endsWith(".raft is deleted"); // in the manual's list of what cannot be noticed
                     isSound.set(operator.site()
                                     .raftkit(
                                             "storage verify --data", each.disk().path())

@@ -34,6 +34,7 @@ public final class Ownership implements AutoCloseable {
     private Identity identity;
     private boolean unconfirmed;
     private long renewed;
+    private volatile boolean isClosed;
 
     private Ownership(
             StoreDirectory directory, DirectoryLock lock, EventLoop clock, Identity identity, boolean unconfirmed) {
@@ -192,6 +193,15 @@ public final class Ownership implements AutoCloseable {
         return directory;
     }
 
+    /** The loop on which the log does its I/O. */
+    public EventLoop disk() {
+        return clock;
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
     /** The owner of the directory. */
     public Identity identity() {
         return identity;
@@ -269,6 +279,7 @@ public final class Ownership implements AutoCloseable {
     /** Releases the directory lock. */
     @Override
     public void close() throws IOException {
+        isClosed = true;
         lock.close();
     }
 }

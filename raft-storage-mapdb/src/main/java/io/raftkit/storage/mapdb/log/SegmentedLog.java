@@ -8,9 +8,11 @@ import io.raftkit.model.LogEntry;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.NoSpaceException;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import io.raftkit.storage.mapdb.MapDbOptions;
@@ -23,6 +25,7 @@ import io.raftkit.storage.mapdb.format.BatchFormat;
 import io.raftkit.storage.mapdb.format.BatchReader;
 import io.raftkit.storage.mapdb.format.SegmentHeader;
 import io.raftkit.storage.mapdb.segment.ActiveSegment;
+import io.raftkit.storage.mapdb.segment.DeletionWatch;
 import io.raftkit.storage.mapdb.segment.SegmentFile;
 import io.raftkit.storage.mapdb.segment.SegmentFiles;
 import io.raftkit.storage.mapdb.segment.SegmentVerifier;
@@ -39,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the log to segments: {@link #sync} writes all changes since the previous sync as a single batch to the active
  * segment. A new segment is begun when the batch does not fit there.
  */
-public final class SegmentedLog implements BlockingLog, IdleMark, Verifiable {
+public final class SegmentedLog implements BlockingLog, IdleMark, RiskSource, Verifiable {
     private static final long NONE = -1;
 
     private final StoreDirectory directory;
@@ -53,6 +56,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, Verifiable {
     private final Segments segments;
     private final SkippedSegments skipped;
     private final SegmentVerifier verifier;
+    private final DeletionWatch deletions;
     private final ActiveSegment active;
     private final BatchBuilder next;
 
@@ -81,6 +85,7 @@ public final class SegmentedLog implements BlockingLog, IdleMark, Verifiable {
         this.format = () -> context.featuresInUse().getAsInt() >= Levels.REVISED_RULES ? newest : 1;
         this.recovered = result.replay().finish();
         this.segments = result.replay().segments();
+        this.deletions = new DeletionWatch(ownership, segments::files);
         this.verifier = new SegmentVerifier(directory, segments::files, (window, frame) -> {
             BatchReader reader = new BatchReader(window, frame);
             return at -> reader.at(at).map(BatchFormat.Link::length).orElse(0);
@@ -314,6 +319,11 @@ public final class SegmentedLog implements BlockingLog, IdleMark, Verifiable {
             plan = segments.plan(after, upTo, maxBytes);
         }
         return plan.read();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return deletions.risks();
     }
 
     @Override

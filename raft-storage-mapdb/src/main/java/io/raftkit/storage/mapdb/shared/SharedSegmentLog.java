@@ -5,8 +5,10 @@ import io.raftkit.model.HardState;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.BlockingLog;
 import io.raftkit.spi.NoSpaceException;
+import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SharedLog;
 import io.raftkit.spi.Verifier;
 import io.raftkit.storage.mapdb.MapDbOptions;
@@ -30,7 +32,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the changes of all replicas to segments: {@link #sync} writes one batch, with a section for each. */
-public final class SharedSegmentLog implements SharedDisk {
+public final class SharedSegmentLog implements SharedDisk, RiskSource {
     private final NodeId host;
     private final MapDbOptions options;
     private final SegmentFiles files;
@@ -235,6 +237,11 @@ public final class SharedSegmentLog implements SharedDisk {
     @Override
     public void mark() throws IOException {
         writer.markIdle();
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return writer.risks();
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.raftkit.storage.mapdb.files.StoreDirectory;
 import io.raftkit.storage.mapdb.segment.SegmentFile;
 import io.raftkit.storage.mapdb.segment.SegmentRecovery;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -78,6 +79,16 @@ public final class SharedSurvey implements AutoCloseable {
         }
         throw new StorageException("the host replaces the segments in " + directory + " faster than they can be read:"
                 + " try again when it writes less, or stop it");
+    }
+
+    /** The logs of all replicas with their configurations, from one reading; none if the log is damaged. */
+    public static Map<GroupId, RecoveredLog> replicasIn(Path log) throws IOException {
+        StoreDirectory directory = new StoreDirectory(log);
+        try (SharedSurvey survey = of(directory, Identity.read(directory.identity()))) {
+            Map<GroupId, RecoveredLog> logs = new TreeMap<>();
+            survey.replicas.forEach((group, replica) -> logs.put(group, replica.summary()));
+            return logs;
+        }
     }
 
     private void read() throws IOException {

@@ -1,9 +1,11 @@
 package io.raftkit.storage.mapdb.shared;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.Risk;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.storage.mapdb.files.Ownership;
 import io.raftkit.storage.mapdb.segment.ActiveSegment;
+import io.raftkit.storage.mapdb.segment.DeletionWatch;
 import io.raftkit.storage.mapdb.segment.Place;
 import io.raftkit.storage.mapdb.segment.SegmentFile;
 import io.raftkit.storage.mapdb.segment.SegmentFiles;
@@ -29,6 +31,7 @@ final class SharedWriter {
     private final Replicas replicas;
     private final SharedSegments segments;
     private final SegmentVerifier verifier;
+    private final DeletionWatch deletions;
     private final long segmentBytes;
 
     /** Whether there was neither a file nor space for another segment, when that was last checked. */
@@ -44,6 +47,7 @@ final class SharedWriter {
         this.active = active;
         this.replicas = replicas;
         this.segments = replicas.segments();
+        this.deletions = new DeletionWatch(ownership, segments::files);
         this.verifier = new SegmentVerifier(ownership.directory(), segments::files, (window, frame) -> at -> {
             SharedBatch batch = SharedBatch.read(window, new Place(frame.checksum(), at));
             return batch == null ? 0 : batch.length();
@@ -184,6 +188,10 @@ final class SharedWriter {
             isLastSegment = true;
             throw e;
         }
+    }
+
+    List<Risk> risks() {
+        return deletions.risks();
     }
 
     SegmentVerifier verifier() {

@@ -1,0 +1,96 @@
+package io.raftkit.storage.mapdb.segment;
+
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
+import io.raftkit.storage.mapdb.files.Ownership;
+import java.io.IOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that files of an open log were deleted or replaced. Writes to such files still succeed, but a restart loses
+ * them. This is a risk and not a failure, because only the running server can still give a backup.
+ *
+ * <p>The first call of {@link #risks} starts a check each second on the disk loop, so a log that only a tool has opened
+ * needs no timer. A host has one watch for all groups.
+ */
+public final class DeletionWatch implements RiskSource {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeletionWatch.class);
+    private static final long INTERVAL_NANOS = 1_000_000_000;
+
+    private final Ownership ownership;
+    private final Supplier<List<SegmentFile>> segments;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
+
+    /** The inode of each segment when it was first seen. */
+    private final Map<Path, Object> inodes = new HashMap<>();
+
+    private @Nullable Path lostBefore;
+    private volatile List<Risk> risks = List.of();
+
+    public DeletionWatch(Ownership ownership, Supplier<List<SegmentFile>> segments) {
+        this.ownership = ownership;
+        this.segments = segments;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        // Other programs cannot delete the files of a simulated file system.
+        if (isStarted.compareAndSet(false, true)
+                && ownership.directory().path().getFileSystem().equals(FileSystems.getDefault())) {
+            ownership.disk().schedule(0, this::check);
+        }
+        return risks;
+    }
+
+    /** A file must be lost twice in a row, because a compaction on another thread may just have deleted it. */
+    private void check() {
+        if (ownership.isClosed()) {
+            return;
+        }
+        Path lost = firstLost();
+        if (lost == null) {
+            risks = List.of();
+        } else if (lost.equals(lostBefore) && risks.isEmpty()) {
+            String description = lost + " was deleted or replaced while its log is open, so a restart loses the data"
+                    + " of this server. Keep it running, and run 'raftkit backup' now. If a majority is intact, then"
+                    + " restart it with empty directories; otherwise stop the clients first, and restore that backup";
+            risks = List.of(new Risk(Risk.Kind.DAMAGE, description));
+            LOG.error("{}", description);
+        }
+        lostBefore = lost;
+        ownership.disk().schedule(INTERVAL_NANOS, this::check);
+    }
+
+    private @Nullable Path firstLost() {
+        Path identity = ownership.directory().identity();
+        if (Files.notExists(identity)) {
+            return identity;
+        }
+        List<Path> files = segments.get().stream().map(SegmentFile::path).toList();
+        inodes.keySet().retainAll(Set.copyOf(files));
+        return files.stream().filter(this::isLost).findFirst().orElse(null);
+    }
+
+    private boolean isLost(Path file) {
+        try {
+            Object inode = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+            return inode != null && !inode.equals(inodes.computeIfAbsent(file, unused -> inode));
+        } catch (IOException e) {
+            return e instanceof NoSuchFileException; // writes and the verification report a failing disk
+        }
+    }
+}
