@@ -7,7 +7,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.state.Outvoted;
+import io.raftkit.runtime.state.DivergenceMarker;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.SnapshotStream;
 import java.io.IOException;
@@ -36,7 +36,7 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                     throw StoreMove.refusal(self, "the target's snapshots are not durable");
                 }
                 target.claim(group, self);
-                if (source.note().equals(Outvoted.MOVED) && !from.log.equals(to.log)) {
+                if (source.note().equals(DivergenceMarker.MOVED) && !from.log.equals(to.log)) {
                     throw StoreMove.refusal(self, "the source's snapshots were moved before: name their present store");
                 }
                 latest = copy(source, target, log);
@@ -51,7 +51,7 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                 long oldest =
                         target.list().stream().mapToLong(Snapshot::index).min().orElse(0);
                 if (!target.note().equals(note)
-                        && Outvoted.of(self, note, oldest).isPresent()) {
+                        && DivergenceMarker.of(self, note, oldest).isPresent()) {
                     throw StoreMove.refusal(
                             self,
                             "the node was outvoted, and the target would forget that: implement"
@@ -62,7 +62,7 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
     }
 
     private static Bytes markOf(SnapshotStore store) throws IOException {
-        return store.note().equals(Outvoted.MOVED) ? Bytes.EMPTY : store.note();
+        return store.note().equals(DivergenceMarker.MOVED) ? Bytes.EMPTY : store.note();
     }
 
     /** Keeps a node from starting on the old snapshots, if their store keeps notes. The last step of a move. */
@@ -74,8 +74,9 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                 SnapshotStore target = to.snapshots.get()) {
             source.claim(group, self);
             target.claim(group, self);
-            if (!source.equals(target) && !target.note().equals(Outvoted.MOVED)) { // or they were moved back since
-                source.saveNote(Outvoted.MOVED);
+            if (!source.equals(target)
+                    && !target.note().equals(DivergenceMarker.MOVED)) { // or they were moved back since
+                source.saveNote(DivergenceMarker.MOVED);
             }
         }
     }

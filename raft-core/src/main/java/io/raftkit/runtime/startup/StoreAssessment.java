@@ -6,7 +6,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.state.Outvoted;
+import io.raftkit.runtime.state.DivergenceMarker;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -48,7 +48,7 @@ public final class StoreAssessment {
     public static StoreAssessment of(StoreDescription stored) throws IOException {
         NodeId self = stored.log().self();
         Bytes note = stored.snapshots().note();
-        if (note.equals(Outvoted.MOVED)) {
+        if (note.equals(DivergenceMarker.MOVED)) {
             String moved = "the content of this snapshot store was moved to another store, and is out of date here:"
                     + " use that store, or move it back";
             return new StoreAssessment(null, Map.of(Finding.MOVED, moved));
@@ -63,7 +63,7 @@ public final class StoreAssessment {
         Map<Finding, String> findings = new EnumMap<>(Finding.class);
         stored.damage().ifPresent(damage -> findings.put(Finding.CORRUPT, damage));
         gap(stored, start).ifPresent(gap -> findings.put(Finding.GAP, gap));
-        Outvoted.of(self, note, start == null ? 0 : start.index())
+        DivergenceMarker.of(self, note, start == null ? 0 : start.index())
                 .ifPresent(marker ->
                         findings.put(Finding.DIVERGED, marker.difference().description()));
         return new StoreAssessment(start, findings);

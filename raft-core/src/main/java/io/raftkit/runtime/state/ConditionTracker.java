@@ -64,14 +64,14 @@ public final class ConditionTracker {
     public synchronized void recover(long index) {
         startIndex = index;
         try {
-            Outvoted.in(settings.self(), store.note()).ifPresent(this::continueWith);
+            DivergenceMarker.in(settings.self(), store.note()).ifPresent(this::continueWith);
         } catch (IOException e) {
             throw new StorageException(settings + ": the note of its snapshot store cannot be read: " + e, e);
         }
         report().ifPresent(text -> LOG.error("{}", text));
     }
 
-    private void continueWith(Outvoted marker) {
+    private void continueWith(DivergenceMarker marker) {
         isNoteKept = true;
         copiedAt = marker.copiedAt();
         if (!marker.appliesTo(startIndex)) {
@@ -147,8 +147,8 @@ public final class ConditionTracker {
 
     private Bytes noteFor(@Nullable Divergence divergence) {
         return (divergence == null
-                        ? Outvoted.ofAgreeing(settings.self(), replacedAt, copiedAt)
-                        : new Outvoted(divergence, 0, copiedAt))
+                        ? DivergenceMarker.ofAgreeing(settings.self(), replacedAt, copiedAt)
+                        : new DivergenceMarker(divergence, 0, copiedAt))
                 .encode();
     }
 

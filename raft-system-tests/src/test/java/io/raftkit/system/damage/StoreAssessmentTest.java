@@ -7,7 +7,7 @@ import static io.raftkit.system.damage.NodesOnDisk.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.cli.Main;
-import io.raftkit.damage.DamageRecord;
+import io.raftkit.damage.FileTree;
 import io.raftkit.error.StorageException;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.GroupId;
@@ -71,7 +71,7 @@ class StoreAssessmentTest {
             case OTHER_CLUSTER, OTHER_NODE -> {
                 String id = fault == Fault.OTHER_NODE ? "n2" : "n1";
                 write("other", id);
-                DamageRecord.deleteAll(snapshots);
+                FileTree.delete(snapshots);
                 Files.move(root.resolve("other/" + id + "/snapshots"), snapshots);
             }
             case CORRUPT -> flipValue(snapshots);
@@ -83,7 +83,7 @@ class StoreAssessmentTest {
             case DIVERGED ->
                 Files.writeString(snapshots.resolve("note.txt"), "outvoted in entries 1 to 9 by n2 n3\nn1 differs\n");
             case MOVED -> Files.writeString(snapshots.resolve("note.txt"), "moved to another store\n");
-            case GAP -> DamageRecord.deleteAll(snapshots);
+            case GAP -> FileTree.delete(snapshots);
         }
     }
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
-import io.raftkit.damage.DamageRecord;
+import io.raftkit.damage.FileTree;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
@@ -46,7 +46,7 @@ class WrongDiskTest {
             RaftNode node = nodes.cluster.leader();
             assertThat(damage(node)).as("after a compaction").isEmpty();
 
-            DamageRecord.deleteAll(root.resolve("n1"));
+            FileTree.delete(root.resolve("n1"));
             nodes.cluster.pass(SECONDS);
 
             assertThat(damage(node)).singleElement().asString().contains("was deleted", "raftkit backup");
@@ -90,7 +90,7 @@ class WrongDiskTest {
             nodes.cluster.pass(Duration.ofSeconds(80));
             assertThat(nodes.read("n3")).isEqualTo("VALUE");
             nodes.stop("n3");
-            DamageRecord.deleteAll(root.resolve("n3"));
+            FileTree.delete(root.resolve("n3"));
             Files.move(root.resolve("volume"), root.resolve("n3"));
 
             RaftNode stale = nodes.start("n3");
@@ -99,7 +99,7 @@ class WrongDiskTest {
             assertThat(stale.health().cause()).isEqualTo(NodeHealth.Cause.LOST_DATA);
             assertThat(stale.health().reason()).contains("outdated disk", "empty directories");
             nodes.stop("n3");
-            DamageRecord.deleteAll(root.resolve("n3"));
+            FileTree.delete(root.resolve("n3"));
             nodes.start("n3");
             nodes.cluster.pass(Duration.ofSeconds(80));
             assertThat(nodes.read("n3")).isEqualTo("VALUE");
@@ -132,7 +132,7 @@ class WrongDiskTest {
         VirtualCluster time = new VirtualCluster();
         try (RaftHost host = hostWithSnapshot(time, "own")) {
             RaftNode node = host.node(GroupId.of("orders")).orElseThrow();
-            DamageRecord.deleteAll(root.resolve("own"));
+            FileTree.delete(root.resolve("own"));
             time.pass(SECONDS);
 
             assertThat(host.risks())

@@ -19,12 +19,12 @@ import io.raftkit.spi.SnapshotStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OutvotedTest {
+class DivergenceMarkerTest {
     private static final NodeId N1 = NodeId.of("n1");
 
-    private static Outvoted mark(long replacedAt) {
+    private static DivergenceMarker mark(long replacedAt) {
         List<NodeId> majority = List.of(NodeId.of("n2"), NodeId.of("n3"));
-        return new Outvoted(
+        return new DivergenceMarker(
                 new Divergence(
                         new ReplicaDifference(N1, 257, 512, "n1 differs"), Divergence.Verdict.OUTVOTED, majority, ""),
                 replacedAt,
@@ -45,11 +45,11 @@ class OutvotedTest {
     void afterARebuildTheMarkHoldsOnlyForOlderSnapshots() {
         Bytes note = Bytes.utf8("outvoted in entries 257 to 512 by n2 n3\nreplaced at 900\nn1 differs\n");
 
-        assertThat(Outvoted.in(N1, mark(900).encode())).contains(mark(900));
-        assertThat(Outvoted.of(N1, note, 0)).isEmpty();
-        assertThat(Outvoted.of(N1, note, 100)).contains(mark(900));
-        assertThat(Outvoted.of(N1, note, 899)).contains(mark(900));
-        assertThat(Outvoted.of(N1, note, 900)).isEmpty();
+        assertThat(DivergenceMarker.in(N1, mark(900).encode())).contains(mark(900));
+        assertThat(DivergenceMarker.of(N1, note, 0)).isEmpty();
+        assertThat(DivergenceMarker.of(N1, note, 100)).contains(mark(900));
+        assertThat(DivergenceMarker.of(N1, note, 899)).contains(mark(900));
+        assertThat(DivergenceMarker.of(N1, note, 900)).isEmpty();
     }
 
     private static ConditionTracker startingAt(long index, SnapshotStore store) {
@@ -99,7 +99,7 @@ class OutvotedTest {
         for (int bit = 0; bit < 8 * mark(0).encode().length(); bit++) {
             byte[] note = mark(0).encode().toByteArray();
             note[bit / 8] ^= (byte) (1 << (bit % 8));
-            assertThat(Outvoted.of(N1, Bytes.wrap(note), 900)).isPresent();
+            assertThat(DivergenceMarker.of(N1, Bytes.wrap(note), 900)).isPresent();
         }
     }
 }

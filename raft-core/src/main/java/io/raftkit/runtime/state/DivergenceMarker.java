@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param replacedAt the divergence concerns only snapshots before this entry; 0 if it concerns the present state
  * @param copiedAt the last entry of the latest snapshot from another member; 0 if none is known
  */
-public record Outvoted(Divergence divergence, long replacedAt, long copiedAt) {
+public record DivergenceMarker(Divergence divergence, long replacedAt, long copiedAt) {
     /** The note of a store whose snapshots were moved to another one. */
     public static final Bytes MOVED = Bytes.utf8("moved to another store\n");
 
@@ -30,11 +30,11 @@ public record Outvoted(Divergence divergence, long replacedAt, long copiedAt) {
                     + "(?<description>.*?)(?:\\. (?<evidence>.*?))?(?: \\[(?<verdict>\\w+), copied at (?<copied>\\d+)])?\n");
 
     /** The marker that outvotes the state or snapshot up to {@code index}. A corrupt note counts as one. */
-    public static Optional<Outvoted> of(NodeId node, Bytes note, long index) {
+    public static Optional<DivergenceMarker> of(NodeId node, Bytes note, long index) {
         return in(node, note).filter(marker -> marker.divergence.isOutvoted() && marker.appliesTo(index));
     }
 
-    static Optional<Outvoted> in(NodeId node, Bytes note) {
+    static Optional<DivergenceMarker> in(NodeId node, Bytes note) {
         if (note.equals(MOVED)) {
             throw new StorageException("the content of this snapshot store was moved to another store, and is out of"
                     + " date here: use that store, or move it back");
@@ -43,14 +43,14 @@ public record Outvoted(Divergence divergence, long replacedAt, long copiedAt) {
     }
 
     /** The note of a replica that agrees with the others. It bars the snapshots before {@code replacedAt}, if any. */
-    static Outvoted ofAgreeing(NodeId node, long replacedAt, long copiedAt) {
+    static DivergenceMarker ofAgreeing(NodeId node, long replacedAt, long copiedAt) {
         long barredBefore = Math.max(1, replacedAt);
         String text = node
                 + (barredBefore == 1
                         ? " does not differ"
                         : " had this state before it was replaced at entry " + replacedAt);
         Verdict verdict = barredBefore == 1 ? Verdict.UNDECIDED : Verdict.OUTVOTED;
-        return new Outvoted(
+        return new DivergenceMarker(
                 new Divergence(new ReplicaDifference(node, 1, barredBefore, text), verdict, List.of(), ""),
                 barredBefore,
                 copiedAt);
@@ -64,7 +64,7 @@ public record Outvoted(Divergence divergence, long replacedAt, long copiedAt) {
         return replacedAt == 0 || (index > 0 && index < replacedAt);
     }
 
-    private static Outvoted decode(NodeId node, Bytes note) {
+    private static DivergenceMarker decode(NodeId node, Bytes note) {
         Matcher parts = NOTE.matcher(note.toUtf8());
         try {
             if (parts.matches()) {
@@ -79,13 +79,13 @@ public record Outvoted(Divergence divergence, long replacedAt, long copiedAt) {
                                 .map(NodeId::of)
                                 .toList(),
                         Objects.requireNonNullElse(parts.group("evidence"), ""));
-                return new Outvoted(divergence, number(parts, "replaced"), number(parts, "copied"));
+                return new DivergenceMarker(divergence, number(parts, "replaced"), number(parts, "copied"));
             }
         } catch (IllegalArgumentException e) {
             // A number, an id or the verdict is corrupt.
         }
         String description = node + " may have differed from other members, but its note on that is damaged";
-        return new Outvoted(
+        return new DivergenceMarker(
                 new Divergence(new ReplicaDifference(node, 1, 1, description), Verdict.OUTVOTED, List.of(), ""), 0, 0);
     }
 
