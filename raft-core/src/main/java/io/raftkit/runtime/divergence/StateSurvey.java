@@ -36,6 +36,9 @@ final class StateSurvey {
     /** The longest backoff: about seven minutes with the default settings. */
     static final int MAX_PAUSE_HEARTBEATS = 4_096;
 
+    /** The longest backoff after a survey that has lacked a hash, apart from the rest that hashing needs. */
+    private static final int RETRY_HEARTBEATS = 50;
+
     /** The steps for which a survey waits while no member is hashing. */
     private static final int MAX_IDLE_STEPS = 8;
 
@@ -206,6 +209,11 @@ final class StateSurvey {
         complete.keySet().removeIf(member -> !hasHashOf(member));
         index = HashReport.ONLY_ANSWER;
         pause = nextPause(pause);
+        if (!complete.keySet().containsAll(awaited)) { // an alarm may wait for the missing hashes
+            pause = Math.min(
+                    pause,
+                    RETRY_HEARTBEATS * settings.config().heartbeatInterval().toNanos() + hasher.restNanos());
+        }
         dueAt = clock.nanoTime() + pause;
         boolean hasPair = complete.containsKey(settings.self()) && complete.size() > 1;
         return hasPair ? Optional.of(new Evidence(settings.self(), peers.configuration(), complete)) : Optional.empty();

@@ -32,9 +32,6 @@ import org.slf4j.LoggerFactory;
 final class UpgradeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
 
-    /** The pause after a comparison, as a multiple of the time that the hash has taken. */
-    private static final int PAUSE_FACTOR = 20;
-
     /** The node becomes ready after so many steps without evidence, and after the second number in any case. */
     private static final int MAX_IDLE_STEPS = 10;
 
@@ -135,7 +132,7 @@ final class UpgradeCheck {
             differs(found.own().index(), majority);
         } else if (found.confirmsDeclaredState(activeVersion())) {
             comparedTo = found.own().index();
-            dueAt = clock.nanoTime() + PAUSE_FACTOR * hasher.lastDuration();
+            dueAt = clock.nanoTime() + hasher.restNanos();
             survey.restart();
         }
         isFirst = false;

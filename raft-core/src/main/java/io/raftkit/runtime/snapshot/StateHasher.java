@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class StateHasher {
     private static final Logger LOG = LoggerFactory.getLogger(StateHasher.class);
     private static final long NO_LIMIT = Long.MAX_VALUE;
+    private static final int REST_FACTOR = 20;
 
     /** Between two captures of one state: long enough for a clock that counts seconds. */
     private static final long REPETITION_NANOS = Duration.ofMillis(1_500).toNanos();
@@ -96,9 +97,9 @@ public final class StateHasher {
         return isHashing;
     }
 
-    /** The nanoseconds that the last hash has taken, with its wait for the snapshot loop. */
-    public long lastDuration() {
-        return lastDuration;
+    /** The pause after a hash that keeps hashing to a small share of the time, also on a host with many groups. */
+    public long restNanos() {
+        return REST_FACTOR * lastDuration;
     }
 
     /** The last hash; null if there is no recent one. */

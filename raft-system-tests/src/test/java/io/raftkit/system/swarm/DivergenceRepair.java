@@ -35,8 +35,11 @@ final class DivergenceRepair {
         }
         boolean isOutvoted = node.health().reason().contains("is outvoted");
         if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
-            boolean isTolerable =
-                    !isOutvoted && (swarm.hasFaults() || age < ROUNDS_UNTIL_COMPARED || cannotBeDecided(replica.group));
+            long roundsSinceFaults = (swarm.time().now() - swarm.faultNanos()) / swarm.timeout();
+            boolean isTolerable = !isOutvoted
+                    && (swarm.hasFaults()
+                            || Math.min(age, roundsSinceFaults) < ROUNDS_UNTIL_COMPARED
+                            || cannotBeDecided(replica.group));
             replica.group.expect(
                     isTolerable,
                     Operator.NO_FALSE_ALARM,
