@@ -57,6 +57,11 @@ public final class Lineage {
                 && (parent(later) == hash || (low(later) & HASH) == hash);
     }
 
+    /** Whether this is an id from {@link #restored}. */
+    public static boolean isRestored(ClusterId cluster) {
+        return (high(cluster) & (RESTORED | RECOVERED)) == RESTORED;
+    }
+
     /** Whether a cluster has begun with exactly this backup. */
     public static boolean isRestoredFrom(ClusterId cluster, Snapshot backup) {
         return parent(cluster) == hash(backup.metadata().configuration().clusterId())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.Version;
+import io.raftkit.RaftNode;
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
@@ -82,16 +83,50 @@ class RecordedShapesTest extends DepositVersions {
     }
 
     @Test
-    void removedTypeIsReplacedByASnapshotAndRefusedByTheOldNodes() {
+    void removedTypeIsReplacedByASnapshotAndRefusedOnceAMajorityLacksIt() {
         begin(GIFT, new WithGift.GiftDeposit());
 
         restart("n3", PLAIN, 2);
+        restart("n2", PLAIN, 2);
 
-        assertRefused("n1", GIFT, new WithGift.GiftDeposit(), "GiftDeposit", "[n3]");
+        assertRefused("n1", GIFT, new WithGift.GiftDeposit(), "GiftDeposit", "[n2, n3]");
         roll(PLAIN, 2);
         awaitVersion(2);
         restartAll(PLAIN, 2);
         assertAllHave(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneMemberWithoutATypeDoesNotDisableItAndKeepsUp(boolean leads) {
+        begin(GIFT, new WithGift.Deposit(100));
+        RaftNode upgraded = restart("n3", PLAIN, 2);
+        cluster.awaitLeaderOtherThan("n3");
+        if (leads) {
+            cluster.get(cluster.leader().administration().transferLeadership(upgraded.id()));
+        }
+
+        for (int i = 1; i <= 3; i++) {
+            assertThat(propose("n1", GIFT, new WithGift.GiftDeposit())).isEqualTo(100 + 7 * i);
+        }
+        cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(3));
+
+        assertAllHave(121);
+        roll(PLAIN, 2);
+        awaitVersion(2);
+        assertAllHave(121);
+    }
+
+    @Test
+    void typeThatIsRemovedWithoutANewVersionStopsOnlyThatMemberUntilItsRollback() {
+        begin(GIFT, new WithGift.Deposit(100));
+        RaftNode changed = restart("n3", PLAIN, 1);
+
+        propose("n1", GIFT, new WithGift.GiftDeposit());
+
+        assertStopped(changed, "Gift");
+        restart("n3", GIFT, 1);
+        assertAllHave(107);
     }
 
     @Test

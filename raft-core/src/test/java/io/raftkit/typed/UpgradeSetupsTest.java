@@ -142,12 +142,16 @@ class UpgradeSetupsTest extends DepositVersions {
         RaftNode back = start("n1", PLAIN, 1);
         cluster.pass(ELECTION_TIMEOUT.multipliedBy(3));
 
-        if (back.failure().isEmpty()) {
+        boolean lacksActiveType = declared == 1 && timeoutsDown > 0;
+        if (lacksActiveType) {
+            propose("n2", GIFT, new WithGift.GiftDeposit());
+            assertStopped(back, "Gift");
+        } else if (back.failure().isEmpty()) {
             assertRefused("n2", GIFT, new WithGift.GiftDeposit(), "[n1]");
         }
         restart("n1", GIFT, declared);
         propose("n1", GIFT, new WithGift.GiftDeposit());
-        assertAllHave(107);
+        assertAllHave(lacksActiveType ? 114 : 107);
     }
 
     @Test
@@ -273,7 +277,7 @@ class UpgradeSetupsTest extends DepositVersions {
         }
         ids.forEach(cluster::stop);
         ids = List.of("n1");
-        assertThatThrownBy(() -> start("n1", RENAMED, 2)).hasMessageContaining("cents");
+        assertThatThrownBy(() -> start("n1", RENAMED, holds ? 2 : 1)).hasMessageContaining("cents");
 
         RaftNode node = start("n1", GIFT, 1);
         cluster.pass(ELECTION_TIMEOUT);

@@ -51,6 +51,7 @@ public final class Availability {
     private volatile long stateCommitsEnded;
 
     private volatile boolean isLeaderKnown;
+    private volatile long termOfLeader;
 
     /** When a leader was last known, or the node was created. */
     private volatile long leaderKnownAt;
@@ -71,6 +72,7 @@ public final class Availability {
             leaderKnownAt = clock.nanoTime();
         }
         isLeaderKnown = status.leader() != null;
+        termOfLeader = isLeaderKnown ? status.term() : 0;
         hasLostData &= role == ServerRole.NEWCOMER;
         obstacle = role == ServerRole.NEWCOMER ? obstacle : null;
     }
@@ -156,6 +158,11 @@ public final class Availability {
     /** Whether this node led when its role last changed. */
     public boolean isLeader() {
         return role == ServerRole.LEADER;
+    }
+
+    /** The term of the leader that this node knows; 0 if it knows none. */
+    public long termOfLeader() {
+        return termOfLeader;
     }
 
     /** Whether others have told this node that it was removed from the cluster. */

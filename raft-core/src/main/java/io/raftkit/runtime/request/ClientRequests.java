@@ -14,6 +14,7 @@ import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver.Request;
 import io.raftkit.spi.RequestFuture;
@@ -80,8 +81,10 @@ public final class ClientRequests {
 
     /** Proposes an encoded request of a session. */
     CompletableFuture<Applied> applyOfSession(Bytes request) {
-        return submitCommand(
-                request, started -> started.proposals().apply(request, true, check.ofRequest(request, started)));
+        return submitProposal(
+                request,
+                SessionRequest.hasCommand(request),
+                started -> started.proposals().apply(request, true, check.ofRequest(request, started)));
     }
 
     /**
@@ -196,9 +199,14 @@ public final class ClientRequests {
     }
 
     private <T> CompletableFuture<T> submitCommand(Bytes command, Function<StartedNode, CompletableFuture<T>> request) {
+        return submitProposal(command, true, request);
+    }
+
+    private <T> CompletableFuture<T> submitProposal(
+            Bytes payload, boolean hasCommand, Function<StartedNode, CompletableFuture<T>> request) {
         return submit(
                 Request.COMMAND,
-                started -> serving(started).earlyCommands().submit(command, () -> request.apply(started)));
+                started -> serving(started).earlyCommands().submit(payload, hasCommand, () -> request.apply(started)));
     }
 
     /** Guards commands, queries and events. A superseded replica still makes snapshots and backups. */

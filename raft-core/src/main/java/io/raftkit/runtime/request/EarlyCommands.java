@@ -1,5 +1,6 @@
 package io.raftkit.runtime.request;
 
+import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Bytes;
@@ -12,11 +13,12 @@ import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Delays the commands of a lone node that has started with a new version, until that is in force. It depends on no other
- * member, so a program may rely on it from its first command on. From any thread.
+ * Delays commands while the node's version is about to become active, so that a program may rely on that version from
+ * its first command on. {@code ActivationWait} decides when. From any thread.
  */
 @NodeScope
 public final class EarlyCommands {
@@ -49,6 +51,10 @@ public final class EarlyCommands {
     // Guarded by this object.
     private final List<Delayed<?>> delayed = new ArrayList<>();
     private long bytes;
+    private boolean isAlone;
+
+    /** Counts the times that the queue was emptied, because a timeout cannot be cancelled. */
+    private long round;
 
     @Inject
     EarlyCommands(NodeSettings settings, NodeLoops loops, Lifecycle lifecycle) {
@@ -57,17 +63,24 @@ public final class EarlyCommands {
         this.lifecycle = lifecycle;
     }
 
-    /** Called before the node takes requests. */
-    public void delay() {
+    /** Begins the delay on a standalone node. */
+    public synchronized void delay() {
+        isAlone = true;
         isDelaying = true;
     }
 
-    /** Runs the request that checks and proposes a command: now, or after at most {@code requestTimeout}. */
-    <T> CompletableFuture<T> submit(Bytes command, Supplier<CompletableFuture<T>> request) {
+    /** Begins the delay on a member of a cluster. Sessions are still renewed, because the leader may expire them. */
+    public synchronized void delayInCluster() {
+        isAlone = false;
+        isDelaying = true;
+    }
+
+    /** Runs the request that checks and proposes a payload: now, or after at most {@code requestTimeout}. */
+    <T> CompletableFuture<T> submit(Bytes payload, boolean hasCommand, Supplier<CompletableFuture<T>> request) {
         if (isDelaying) {
             synchronized (this) {
-                if (isDelaying) {
-                    return add(command, request);
+                if (isDelaying && (hasCommand || isAlone)) {
+                    return add(payload, request);
                 }
             }
         }
@@ -77,11 +90,12 @@ public final class EarlyCommands {
     private <T> CompletableFuture<T> add(Bytes command, Supplier<CompletableFuture<T>> request) {
         long total = bytes + command.length() + OVERHEAD_BYTES;
         if (delayed.isEmpty()) {
+            long begun = round;
             // Not on the apply loop, which a restore may block for longer.
-            loops.bulk().schedule(settings.config().requestTimeout().toNanos(), this::release);
+            loops.bulk().schedule(settings.config().requestTimeout().toNanos(), () -> expire(begun));
         } else if (total > settings.config().maxPendingBytes()) {
             throw new OverloadedException(
-                    settings + " is applying its log, and the commands that wait have reached maxPendingBytes");
+                    settings + " is activating its version, and the commands that wait have reached maxPendingBytes");
         }
         bytes = total;
         CompletableFuture<T> answer = new RequestFuture<>(loops.isOwnThread());
@@ -89,17 +103,44 @@ public final class EarlyCommands {
         return answer;
     }
 
-    /** Ends the delay, and proposes the commands in their order. They fail if the node has stopped. */
-    public void release() {
+    /** In a cluster, a command that preceded the activation could stop all members, so it is refused instead. */
+    private void expire(long begun) {
         List<Runnable> answers;
         synchronized (this) {
-            answers = delayed.stream()
-                    .filter(each -> !each.answer().isDone())
-                    .map(each -> lifecycle.isRunning() ? each.send() : each.fail(lifecycle.stopped()))
-                    .toList();
-            delayed.clear();
-            isDelaying = false;
+            if (begun != round) {
+                return;
+            }
+            answers = isAlone ? sendAll() : drain(each -> each.fail(notActive()));
         }
         answers.forEach(Runnable::run);
+    }
+
+    private NotLeaderException notActive() {
+        return new NotLeaderException(
+                settings + " has no leader or is catching up, and cannot tell whether application version "
+                        + settings.levels().application() + " is active: try again, or ask another node",
+                null);
+    }
+
+    /** Ends the delay, and proposes the commands in their order. They fail if the node has stopped. */
+    public void release() {
+        sendAll().forEach(Runnable::run);
+    }
+
+    private synchronized List<Runnable> sendAll() {
+        List<Runnable> answers = drain(each -> lifecycle.isRunning() ? each.send() : each.fail(lifecycle.stopped()));
+        isDelaying = false;
+        return answers;
+    }
+
+    private List<Runnable> drain(Function<Delayed<?>, Runnable> decide) {
+        List<Runnable> answers = delayed.stream()
+                .filter(each -> !each.answer().isDone())
+                .map(decide)
+                .toList();
+        delayed.clear();
+        bytes = 0;
+        round++;
+        return answers;
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkit.runtime.upgrade;
 
+import io.raftkit.consensus.RestoredMembers;
+import io.raftkit.deployment.Lineage;
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.EntryType;
@@ -15,9 +17,12 @@ import io.raftkit.runtime.startup.StartingPoint;
 import io.raftkit.runtime.version.Declarations;
 import io.raftkit.runtime.version.OwnShapes;
 import io.raftkit.runtime.version.Rollout;
+import io.raftkit.session.SessionRequest;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Refuses the start of an application that would misread what its node has stored. Changes nothing (ADR 0055). */
 public final class ShapeCheck {
@@ -26,6 +31,9 @@ public final class ShapeCheck {
     private final RecoveredLog log;
     private final OwnShapes shapes;
     private final Rollout rollout;
+
+    /** Whether a command or a declaration follows the snapshot. */
+    private boolean isUsed;
 
     @Inject
     ShapeCheck(NodeSettings settings, NodePorts ports, RecoveredLog log, OwnShapes shapes, Rollout rollout) {
@@ -47,9 +55,19 @@ public final class ShapeCheck {
         Declarations last = snapshot == null
                 ? follow(first, latest, LogId.ZERO)
                 : follow(first, snapshot.metadata().configuration(), snapshot.lastIncluded());
-        shapes.requireCompatibleWith(last.inForce());
+        // A backup brings the declarations of its former cluster along.
+        boolean areFormer = snapshot != null && isBackup(snapshot) && !isUsed;
+        rollout.requireCompatibleWith(areFormer ? new Declarations(last.inForce(), Map.of(), Set.of()) : last);
         shapes.requireRestorable(first.inForce());
         rollout.start(last, latest);
+    }
+
+    private static boolean isBackup(Snapshot snapshot) {
+        Configuration configuration = snapshot.metadata().configuration();
+        return RestoredMembers.areIn(configuration)
+                || (Lineage.isRestored(configuration.clusterId())
+                        && configuration.members().size() == 1
+                        && snapshot.metadata().configurationIndex() == snapshot.index());
     }
 
     private Declarations in(Snapshot snapshot) {
@@ -73,6 +91,9 @@ public final class ShapeCheck {
                 throw new StorageException(settings + ": entry " + (index + 1) + " is not in the log store");
             }
             for (LogEntry entry : batch) {
+                isUsed |= entry.type() == EntryType.COMMAND
+                        || (entry.type() == EntryType.SESSION
+                                && (SessionRequest.hasCommand(entry.payload()) || Declarations.dependOn(entry)));
                 Configuration before = configuration;
                 if (entry.type() == EntryType.CONFIGURATION) {
                     configuration = Configuration.decode(entry.payload());

@@ -133,7 +133,8 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
                         .orElse(null);
     }
 
-    private boolean hasMajority(Declaration declaration, Configuration configuration) {
+    /** Whether a majority of the voters has made this declaration. */
+    boolean hasMajority(Declaration declaration, Configuration configuration) {
         Set<NodeId> voters = configuration.voters();
         return voters.stream().map(members::get).filter(declaration::equals).count() > voters.size() / 2;
     }

@@ -161,7 +161,9 @@ public final class OwnShapes {
                         isLater
                                 ? Stream.<String>empty()
                                 : Stream.of("its state lacks " + change.text() + ". If you have removed that, declare a"
-                                        + " higher applicationVersion; otherwise start the later build");
+                                        + " higher applicationVersion, such as " + (recorded.version() + 1L)
+                                        + ", or delete the data directory if it holds only test data;"
+                                        + " otherwise start the later build");
                     case ADDITION, IGNORED_FIELD -> Stream.<String>empty();
                 })
                 .toList();

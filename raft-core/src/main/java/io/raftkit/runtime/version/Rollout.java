@@ -48,6 +48,9 @@ public final class Rollout {
     private volatile boolean isNewMember;
     private volatile boolean hasJoinedLater;
 
+    /** The schemas of a restored backup whose commands this version would misread; null if there are none. */
+    private volatile @Nullable Declaration ofOldBackup;
+
     @Inject
     Rollout(NodeSettings settings, OwnShapes shapes, NodeLoops loops, RecoveredLog log, ConditionTracker condition) {
         this.settings = settings;
@@ -63,6 +66,26 @@ public final class Rollout {
         learn(last);
         isNewMember = !latest.isOf(settings.self(), incarnation)
                 || (last.inForce() != null && !last.members().containsKey(settings.self()));
+    }
+
+    /**
+     * Throws an exception if this application would misread the data of the active version. Its commands do not count
+     * if no member runs that version, as after a restore: a backup contains none, and none is accepted from now on.
+     */
+    public void requireCompatibleWith(Declarations declared) {
+        Declaration active = declared.inForce();
+        if (active == null || active.equals(ofOldBackup)) {
+            return;
+        }
+        if (active.version() < own.version()
+                && !settings.holdsVersion()
+                && declared.members().values().stream().allMatch(own::equals)
+                && !shapes.conflictsInCommands(active).isEmpty()) {
+            shapes.requireRestorable(active);
+            ofOldBackup = active;
+        } else {
+            shapes.requireCompatibleWith(active);
+        }
     }
 
     /** Whether this node has never caught up, also before a restart. A first member of a cluster begins so too. */
@@ -116,9 +139,16 @@ public final class Rollout {
                 || (inForce != null && !inForce.parts().equals(own.parts()));
     }
 
+    /** Whether all members have declared this node's version and schemas, and none holds them. */
+    public boolean isDeclaredByAll(Configuration configuration) {
+        Declarations all = view.all();
+        return all.holders().isEmpty()
+                && all.lacking(own::equals, configuration).isEmpty();
+    }
+
     /** Whether this node has a new version, and has yet to show that it can apply the log. It is not ready then. */
     public boolean isProving(Configuration configuration) {
-        boolean waitsForOthers = (isReleased && configuration.members().size() > 1)
+        boolean waitsForOthers = (isReleased && configuration.members().size() > 1 && !isDeclaredByAll(configuration))
                 || view.all().holders().contains(settings.self());
         return (isAheadOf(configuration) && !waitsForOthers && isWithin(1)) || lacksShapesInForce(configuration);
     }
@@ -173,7 +203,7 @@ public final class Rollout {
                 || (present.all().inForce() != null && present.others().isEmpty());
     }
 
-    /** Throws an exception if another member, or the version to which one may return, cannot read a command. */
+    /** Throws an exception if the active version, or a majority of the voters, cannot read a command. */
     public void requireReadable(Bytes command, NodeStatus status, boolean isOfSession) {
         Configuration configuration = status.configuration();
         if (lacksShapesInForce(configuration)) {
@@ -182,14 +212,34 @@ public final class Rollout {
         // Before the view is read: the shapes may come into force while the command is compared with the former ones.
         boolean isUndecided = isUndecided(status, isOfSession);
         View present = view;
+        Declaration backup = ofOldBackup;
+        if (backup != null && backup.equals(present.all().inForce())) {
+            throw new NotLeaderException(
+                    settings + " was restored from a backup of version " + backup.version()
+                            + ", and takes commands once all members run version " + own.version(),
+                    null);
+        }
         for (Declaration reader : present.others()) {
-            boolean isOutdated = reader.version() < configuration.levels().application();
-            Change loss = isOutdated ? null : shapes.lossAt(command, reader).orElse(null);
+            Change loss = mustRead(reader, present.all(), configuration)
+                    ? shapes.lossAt(command, reader).orElse(null)
+                    : null;
             if (loss != null && !isHarmless(loss, command, reader, present.all())) {
                 String reason = "the command uses " + loss.text() + ", " + whyNot(reader, present.all(), configuration);
                 throw isUndecided ? new NotLeaderException(reason, null) : new InvalidRequestException(reason);
             }
         }
+    }
+
+    /**
+     * A minority cannot disable a command of the active version: it fetches a snapshot instead of applying the command.
+     * A majority must be able to go on by itself, because the members that could give it a snapshot may fail.
+     */
+    private static boolean mustRead(Declaration reader, Declarations all, Configuration configuration) {
+        int version = configuration.levels().application();
+        Declaration active = all.inForce();
+        boolean isActiveKnown = active != null && active.version() == version;
+        return reader.version() >= version
+                && (!isActiveKnown || reader.equals(active) || all.hasMajority(reader, configuration));
     }
 
     /** A later version ignores the fields that it has removed. The one in force must not ignore what this one reads. */
