@@ -38,7 +38,8 @@ module io.raftkit.core {
             io.raftkit.server;
     exports io.raftkit.machines to
             io.raftkit.client;
-    exports io.raftkit.runtime.identity to
+    exports io.raftkit.runtime.startup to
+            io.raftkit.cli,
             io.raftkit.server;
     exports io.raftkit.runtime.request to
             io.raftkit.client,
@@ -46,7 +47,6 @@ module io.raftkit.core {
     exports io.raftkit.runtime.session to
             io.raftkit.server;
     exports io.raftkit.runtime.state to
-            io.raftkit.cli,
             io.raftkit.coordination.spring;
     exports io.raftkit.typed.state to
             io.raftkit.snapshot;

@@ -5,12 +5,14 @@ import io.raftkit.consensus.Message;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Proposal;
 import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.health.ServiceProbe;
 import io.raftkit.runtime.membership.ClientAddresses;
 import io.raftkit.runtime.membership.JoinRequests;
 import io.raftkit.runtime.membership.OtherClusters;
+import io.raftkit.runtime.membership.StaleDiskDetector;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
@@ -25,6 +27,7 @@ import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.Transport;
 import jakarta.inject.Inject;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -36,6 +39,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     private final Peers peers;
     private final Lifecycle lifecycle;
     private final Inbox inbox;
+    private final Supplier<NodeStatus> status;
     private final PendingProposals proposals;
     private final PendingReads reads;
     private final PendingChanges changes;
@@ -45,6 +49,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     private final StateRebuild rebuild;
     private final ReplicaComparison comparison;
     private final ServiceProbe probe;
+    private final StaleDiskDetector staleDisk;
     private final ClientAddresses clientAddresses;
 
     private final OtherClusters otherClusters;
@@ -54,6 +59,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             Peers peers,
             Lifecycle lifecycle,
             Inbox inbox,
+            RaftLoop raftLoop,
             PendingProposals proposals,
             PendingReads reads,
             PendingChanges changes,
@@ -63,12 +69,14 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             StateRebuild rebuild,
             ReplicaComparison comparison,
             ServiceProbe probe,
+            StaleDiskDetector staleDisk,
             ClientAddresses clientAddresses,
             OtherClusters otherClusters) {
         this.otherClusters = otherClusters;
         this.peers = peers;
         this.lifecycle = lifecycle;
         this.inbox = inbox;
+        this.status = raftLoop::status;
         this.proposals = proposals;
         this.reads = reads;
         this.changes = changes;
@@ -78,6 +86,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
         this.rebuild = rebuild;
         this.comparison = comparison;
         this.probe = probe;
+        this.staleDisk = staleDisk;
         this.clientAddresses = clientAddresses;
     }
 
@@ -127,6 +136,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
         } else if (message instanceof Message.ClientAddress address) {
             clientAddresses.received(from, address);
         } else {
+            staleDisk.observe(from, message, status);
             inbox.offer(new Input.Receive(from, message));
         }
     }

@@ -8,6 +8,7 @@ import io.raftkit.model.ReplicaDifference;
 import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.health.ServiceProbe.Stalls;
 import io.raftkit.runtime.membership.OtherClusters;
+import io.raftkit.runtime.membership.StaleDiskDetector;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
@@ -47,6 +48,7 @@ public final class HealthCheck {
     private final ReplicaComparison comparison;
     private final SnapshotInstaller installer;
     private final ServiceProbe probe;
+    private final StaleDiskDetector staleDisk;
 
     /** The time without a leader at which all members were first seen connected; null while one is not. */
     private volatile @Nullable Duration connectedAt;
@@ -67,6 +69,7 @@ public final class HealthCheck {
             ReplicaComparison comparison,
             SnapshotInstaller installer,
             ServiceProbe probe,
+            StaleDiskDetector staleDisk,
             OtherClusters otherClusters,
             Rollout rollout,
             MemberRisks members,
@@ -85,6 +88,7 @@ public final class HealthCheck {
         this.comparison = comparison;
         this.installer = installer;
         this.probe = probe;
+        this.staleDisk = staleDisk;
     }
 
     /** From any thread. */
@@ -150,6 +154,8 @@ public final class HealthCheck {
             problems.add(symptom);
         } else if (problems.isEmpty() && rollout.isProving(status.configuration())) {
             problems.add(problem(Cause.BEHIND, true, "applies its log before it declares its version"));
+        } else if (problems.isEmpty() && comparison.delaysReadiness()) {
+            problems.add(problem(Cause.BEHIND, true, "compares its state with those of the active version"));
         }
         return problems;
     }
@@ -194,6 +200,10 @@ public final class HealthCheck {
                     ? Cause.LOST_DATA
                     : availability.isRemoved() ? Cause.REMOVED : Cause.NOT_A_MEMBER;
             return new Problem(cause, true, exclusion);
+        }
+        String stale = staleDisk.exclusion(status);
+        if (stale != null) {
+            return new Problem(Cause.LOST_DATA, true, stale);
         }
         String refusal = installer.refusal(status);
         return refusal == null ? null : new Problem(Cause.BEHIND, true, refusal);
