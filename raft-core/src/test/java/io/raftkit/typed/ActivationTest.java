@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,6 +169,57 @@ class ActivationTest extends DepositVersions {
 
         assertThat(answer).isCompleted();
         assertThat(balance("n2")).isEqualTo(101);
+    }
+
+    @Test
+    void timersFireWhileAVersionIsHeld() {
+        addCount(false);
+        startAll(PLAIN, 1);
+        settings = builder ->
+                builder.holdVersion(true).stateMachine(PLAIN.protocol().stateMachine(new Counting(true)));
+
+        restartAll(PLAIN, 2);
+
+        awaitVersion(1);
+        assertAllHave(1);
+    }
+
+    @Test
+    void standaloneNodeRemovesACommandAfterASnapshot() {
+        ids = List.of("n1");
+        begin(GIFT, new WithGift.GiftDeposit());
+        assertStopped(restart("n1", PLAIN, 1), "Gift");
+
+        cluster.get(restart("n1", GIFT, 1).snapshot());
+        restart("n1", PLAIN, 2);
+
+        assertAllHave(7);
+    }
+
+    @Test
+    void versionCheckIsDeletedAndAnActiveVersionReverted() {
+        List<IntUnaryOperator> prices =
+                List.of(active -> 50, active -> active >= 2 ? 60 : 50, active -> 60, active -> active == 3 ? 60 : 50);
+        for (int version = 1; version <= prices.size(); version++) {
+            IntUnaryOperator price = prices.get(version - 1);
+            settings = builder -> builder.stateMachine(PLAIN.protocol().stateMachine(new Ledger<Plain>(any -> 0) {
+                @Override
+                public Long apply(ApplyContext context, Plain command) {
+                    balance += price.applyAsInt(context.applicationVersion());
+                    return balance;
+                }
+            }));
+            if (version == 1) {
+                startAll(PLAIN, version);
+            }
+            for (String id : ids) {
+                restart(id, PLAIN, version);
+                propose(id, PLAIN, new Plain.Deposit(1));
+            }
+        }
+        restartAll(PLAIN, 4);
+
+        assertAllHave(5 * 50 + 6 * 60 + 50);
     }
 
     @Test

@@ -1,0 +1,125 @@
+package io.raftkit.system.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.raftkit.model.Bytes;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.testkit.upgrade.Application;
+import io.raftkit.testkit.upgrade.Upgrade;
+import io.raftkit.typed.Codec;
+import io.raftkit.typed.DeclaredStateMachine;
+import io.raftkit.typed.JsonCodec;
+import io.raftkit.typed.Protocol;
+import io.raftkit.typed.Since;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The recipes of docs/VERSIONS.md. */
+@Tag("full")
+class VersionsGuideTest {
+    private static final Protocol<Buy, String, Long> PROTOCOL =
+            new Protocol<>(JsonCodec.of(Buy.class), Codec.TEXT, JsonCodec.of(Long.class));
+
+    record Buy() {}
+
+    record Amount(long amount) {}
+
+    record Cents(long cents) {}
+
+    record Renamed(@JsonProperty("amount") long cents) {}
+
+    record Extended(long amount, @Since(2) long bonus) {}
+
+    @JsonIgnoreProperties("bonus")
+    record Reduced(long amount) {}
+
+    static class OldShop extends DeclaredStateMachine<Buy, String, Long, Long> {
+        OldShop() {
+            super(0L);
+        }
+
+        long price(ApplyContext context) {
+            return 50;
+        }
+
+        @Override
+        public Long apply(ApplyContext context, Buy command) {
+            setState(state() + price(context));
+            return state();
+        }
+
+        @Override
+        public Long query(String any) {
+            return state();
+        }
+    }
+
+    static final class Shop extends OldShop {
+        @Override
+        long price(ApplyContext context) {
+            return context.applicationVersion() >= 2 ? 60 : 50;
+        }
+    }
+
+    static final class UnguardedShop extends OldShop {
+        @Override
+        long price(ApplyContext context) {
+            return 60;
+        }
+    }
+
+    @Test
+    void guardedChangePassesAndOneWithoutANewVersionIsFound() {
+        var released = Application.of(1, PROTOCOL, OldShop::new)
+                .commands(random -> new Buy())
+                .queries(random -> "revenue");
+        var next = Application.of(2, PROTOCOL, Shop::new)
+                .commands(random -> new Buy())
+                .queries(random -> "revenue");
+
+        Upgrade.of(released, next).run();
+
+        var unnumbered = Application.of(1, PROTOCOL, UnguardedShop::new)
+                .commands(random -> new Buy())
+                .queries(random -> "revenue");
+        assertThatThrownBy(Upgrade.of(released, unnumbered)::run).hasMessageContaining("has different effects");
+    }
+
+    @Test
+    void renamedFieldOfAResultNeedsItsOldName() {
+        assertThat(oldResultAs(Renamed.class)).isEqualTo(new Renamed(5));
+        assertThat(oldResultAs(Cents.class)).isEqualTo(new Cents(0));
+    }
+
+    private static <R> R oldResultAs(Class<R> type) {
+        Bytes withStatus = Bytes.utf8("\1{\"amount\":5}");
+        return new Protocol<>(Codec.TEXT, Codec.TEXT, JsonCodec.of(type)).result(withStatus);
+    }
+
+    @Test
+    void rowsStayReadable() {
+        Bytes old = JsonCodec.of(Amount.class).encode(new Amount(5));
+        Codec<Extended> extended = JsonCodec.of(Extended.class);
+
+        assertThat(extended.encode(new Extended(5, 0))).isEqualTo(old);
+        assertThat(extended.decode(old)).isEqualTo(new Extended(5, 0));
+        assertThat(JsonCodec.of(Renamed.class).decode(old)).isEqualTo(new Renamed(5));
+        assertThat(JsonCodec.of(Reduced.class).decode(extended.encode(new Extended(5, 1))))
+                .isEqualTo(new Reduced(5));
+    }
+
+    @Test
+    void thePageShowsThisCode() throws IOException {
+        String page = Files.readString(Path.of("../docs/VERSIONS.md"));
+        int start = page.indexOf("var released");
+
+        assertThat(Files.readString(Path.of("src/test/java/io/raftkit/system/manual/VersionsGuideTest.java")))
+                .containsIgnoringWhitespaces(page.substring(start, page.indexOf("```", start)));
+    }
+}
