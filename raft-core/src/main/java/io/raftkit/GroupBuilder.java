@@ -218,6 +218,12 @@ public final class GroupBuilder {
         return this;
     }
 
+    /** See {@link RaftNodeBuilder#checkpointTimeout}. When the host closes, the time runs for all groups at once. */
+    public GroupBuilder checkpointTimeout(Duration value) {
+        node.checkpointTimeout(value);
+        return this;
+    }
+
     /** See {@link RaftNodeBuilder#outvoteReplicas}. */
     public GroupBuilder outvoteReplicas(boolean value) {
         node.outvoteReplicas(value);

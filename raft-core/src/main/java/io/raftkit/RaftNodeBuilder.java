@@ -70,6 +70,7 @@ public final class RaftNodeBuilder {
     private Duration linger = DEFAULT_LINGER;
     private Duration maxLinger = STRETCHED_LINGER;
     private boolean holdsVersion;
+    private Duration checkpointTimeout = Duration.ofSeconds(15);
     private MemberPolicy memberPolicy = MemberPolicy.NONE;
     private Levels levels = new Levels(Levels.NEWEST, 0);
 
@@ -292,6 +293,18 @@ public final class RaftNodeBuilder {
     }
 
     /**
+     * How long {@link RaftNode#close} may take to save the state, from which a higher {@link #applicationVersion} starts
+     * instead of replaying the log; default 15 s, at most 3 minutes. With zero, no such checkpoint is written or used.
+     */
+    public RaftNodeBuilder checkpointTimeout(Duration value) {
+        if (value.isNegative() || value.compareTo(Duration.ofMinutes(3)) > 0) {
+            throw new IllegalArgumentException("checkpointTimeout is " + value + " but must be from 0 to 3 minutes");
+        }
+        checkpointTimeout = value;
+        return this;
+    }
+
+    /**
      * Whether {@linkplain RaftConfig#compareReplicas different results} are enough for a majority of the voters to
      * outvote this node. An outvoted node is not ready, hands over its leadership and gives no snapshot or backup, until
      * {@link RaftNode#rebuildState} or {@link RaftNode#acceptState}.
@@ -346,7 +359,8 @@ public final class RaftNodeBuilder {
                 NodeLimits.NONE,
                 neverBootstraps,
                 holdsVersion,
-                memberPolicy);
+                memberPolicy,
+                checkpointTimeout);
         ApplicationState application = ApplicationState.of(required(stateMachine, "stateMachine"));
         if (isNonBlocking && application.isOnDisk()) {
             throw new IllegalStateException("a DurableStateMachine waits for its disk: leave out nonBlocking()");

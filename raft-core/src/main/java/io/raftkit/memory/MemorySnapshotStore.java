@@ -8,7 +8,9 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine.Capture;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store is not {@linkplain #isDurable durable}: a node with a durable log drops no entries behind its snapshots.
  */
-public final class MemorySnapshotStore implements SnapshotStore {
+public final class MemorySnapshotStore implements SnapshotStore, CheckpointStore {
     private static final int MAX_SNAPSHOTS = 2;
 
     private final boolean isDurable;
@@ -48,6 +50,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     private Incarnation incarnation = Incarnation.UNKNOWN;
 
     private volatile Bytes note = Bytes.EMPTY;
+    private volatile @Nullable Bytes checkpoint;
 
     private record Received(Snapshot announced, ByteArrayOutputStream state) {}
 
@@ -159,6 +162,23 @@ public final class MemorySnapshotStore implements SnapshotStore {
     @Override
     public void saveNote(Bytes note) {
         this.note = note;
+    }
+
+    @Override
+    public void saveCheckpoint(Capture content) throws IOException {
+        ByteArrayOutputStream target = new ByteArrayOutputStream();
+        content.writeTo(target);
+        checkpoint = Bytes.wrap(target.toByteArray());
+    }
+
+    @Override
+    public Optional<InputStream> openCheckpoint() {
+        return Optional.ofNullable(checkpoint).map(Bytes::asInputStream);
+    }
+
+    @Override
+    public void deleteCheckpoint() {
+        checkpoint = null;
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
+import io.raftkit.runtime.apply.CleanStop;
 import io.raftkit.runtime.checksum.FirstState;
 import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.health.Gauges;
@@ -26,6 +27,7 @@ import io.raftkit.runtime.repair.StateRebuild;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.StartedNode;
 import io.raftkit.runtime.session.StateOwner;
+import io.raftkit.runtime.snapshot.Checkpoint;
 import io.raftkit.runtime.snapshot.SnapshotReceiver;
 import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.startup.NodePorts;
@@ -54,6 +56,10 @@ interface NodeComponent extends StartedNode {
     ClientAddresses clientAddresses();
 
     Applier applier();
+
+    Checkpoint checkpoint();
+
+    CleanStop cleanStop();
 
     LeaderTimers timers();
 

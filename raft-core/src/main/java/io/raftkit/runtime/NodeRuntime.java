@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,7 @@ public final class NodeRuntime implements AutoCloseable {
 
     private volatile Incarnation incarnation = Incarnation.UNKNOWN;
     private volatile boolean hasBegunHandover;
+    private volatile @Nullable LongSupplier checkpointNanosLeft;
     private volatile Runnable afterClosing = () -> {};
 
     public NodeRuntime(NodeSettings settings, NodePorts ports) {
@@ -115,6 +117,7 @@ public final class NodeRuntime implements AutoCloseable {
     /** Begins the handover of {@link #close}, which then tries no other. So many leaders can hand over at once. */
     public CompletableFuture<?> beginHandover() {
         hasBegunHandover = true;
+        beginStop();
         return monitor.status().isLeader()
                 ? requests.transferLeadership(null, false)
                 : CompletableFuture.completedFuture(0L);
@@ -189,6 +192,7 @@ public final class NodeRuntime implements AutoCloseable {
 
             // Listen and connect to the members, then step the core. Its first tick restores the state machine.
             noteFirstState(wired, state.position(), log, beginning);
+            wired.checkpoint().recover(wired.status().configuration());
             wired.rebuild().start();
             wired.damageWatch().start(start);
             if (ports.loops() instanceof SkippingLoops skipping) {
@@ -335,6 +339,7 @@ public final class NodeRuntime implements AutoCloseable {
         Closing closing = new Closing();
         if (started != null) {
             early.reporter().info(LOG, "{} is stopping", settings);
+            beginStop();
             closing.run(() -> handOverLeadership(started));
         }
         closing.run(early.lifecycle()::close);
@@ -350,12 +355,30 @@ public final class NodeRuntime implements AutoCloseable {
             }));
         } else {
             closing.run(ports.loops()::close);
+            closing.run(() -> saveState(started));
             closing.run(() -> withoutHanging(MAX_DISK_WAIT, () -> closeStores(started)));
         }
         closing.run(afterClosing);
         closing.finish();
         if (started != null) {
             early.reporter().info(LOG, "{} has stopped", settings);
+        }
+    }
+
+    /** Starts the time for the checkpoint. A host does so for all its groups at once, so their times do not add up. */
+    private void beginStop() {
+        NodeComponent started = node;
+        if (started != null && checkpointNanosLeft == null) {
+            EventLoop clock = started.loops().disk();
+            long end = clock.nanoTime() + settings.checkpointTimeout().toNanos();
+            checkpointNanosLeft = () -> end - clock.nanoTime();
+        }
+    }
+
+    private void saveState(@Nullable NodeComponent started) {
+        boolean isCrashing = ports.loops() instanceof SkippingLoops loops && loops.isCrashing();
+        if (started != null && !isCrashing && early.lifecycle().failure().isEmpty()) {
+            started.cleanStop().saveState(Objects.requireNonNull(checkpointNanosLeft));
         }
     }
 

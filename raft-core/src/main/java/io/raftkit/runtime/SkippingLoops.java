@@ -16,6 +16,11 @@ public interface SkippingLoops extends EventLoops {
      */
     void connect(LongFunction<CompletableFuture<?>> skipTo);
 
+    /** Whether the node is being closed to imitate a crash, so that it must not save its state. */
+    default boolean isCrashing() {
+        return false;
+    }
+
     /** Divides the thresholds that have no setting and that a short run would never reach, such as an hour. */
     default int thresholdDivisor() {
         return 1;

@@ -9,6 +9,7 @@ import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.RaftConfig;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +97,7 @@ class RecordedShapesTest extends DepositVersions {
 
     @Test
     void withoutASourceARemovedTypeStopsTheNodesAndTheOldVersionRuns() {
+        settings = builder -> builder.checkpointTimeout(Duration.ZERO);
         begin(GIFT, new WithGift.GiftDeposit());
 
         restartAll(PLAIN, 2);
@@ -162,6 +164,7 @@ class RecordedShapesTest extends DepositVersions {
         assertStopped(restart("n1", PLAIN, 3), "fee");
 
         roll(FEE, 2);
+        cluster.get(cluster.node("n1").snapshot());
         roll(PLAIN, 3);
         assertAllHave(90);
     }

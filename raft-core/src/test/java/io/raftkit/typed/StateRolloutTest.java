@@ -16,6 +16,7 @@ import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.NodeListener;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,6 +179,7 @@ class StateRolloutTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void loneMemberIsExemptUnlessItHoldsAlsoInLaterReplays(int version) {
+        settings = builder -> builder.checkpointTimeout(Duration.ZERO);
         ids = List.of("n1");
         begin(SUM);
         for (boolean isInForce : List.of(false, true)) {

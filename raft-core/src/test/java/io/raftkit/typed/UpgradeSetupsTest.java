@@ -151,6 +151,16 @@ class UpgradeSetupsTest extends DepositVersions {
     }
 
     @Test
+    void stateOnDiskIsCommittedAtACleanStop() {
+        isOnDisk = true;
+        begin(FEE, new WithFee.Deposit(100, 10));
+
+        restartAll(PLAIN, 2);
+
+        assertAllHave(90);
+    }
+
+    @Test
     void stateOnDiskCarriesTheShapes() {
         isOnDisk = true;
         begin(PLAIN, new Plain.Deposit(100));

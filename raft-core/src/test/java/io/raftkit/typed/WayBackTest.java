@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.Version;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.version.Declarations;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,7 @@ class WayBackTest extends Deployments {
     void versionThatFailsInItsReplayDoesNotComeIntoForce(int members, int level) {
         ids = IDS.subList(0, members);
         features = level;
+        settings = builder -> members == 1 ? builder : builder.checkpointTimeout(Duration.ZERO);
         startAll(TEXT, 1);
         propose("n1", TEXT, "1000");
 

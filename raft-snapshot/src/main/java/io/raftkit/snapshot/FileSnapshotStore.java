@@ -10,8 +10,10 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
 import java.io.IOException;
@@ -56,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * <p>A node locks its directory. Only one store may use it at a time; other files in it are ignored. Memory use is
  * about 1/5000 of the size of the state. Thread-safe.
  */
-public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskSource {
+public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, Verifiable, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
     private static final int KEPT = 2;
 
@@ -298,6 +300,26 @@ public final class FileSnapshotStore implements SnapshotStore, Verifiable, RiskS
     @Override
     public synchronized void saveNote(Bytes note) throws IOException {
         files.writeNote(note);
+    }
+
+    @Override
+    public void saveCheckpoint(Capture content) throws IOException {
+        files.writeCheckpoint(content);
+    }
+
+    @Override
+    public Optional<InputStream> openCheckpoint() throws IOException {
+        return files.openCheckpoint();
+    }
+
+    @Override
+    public void deleteCheckpoint() throws IOException {
+        files.deleteCheckpoint();
+    }
+
+    @Override
+    public void setCheckpointAside() throws IOException {
+        files.setCheckpointAside();
     }
 
     @Override

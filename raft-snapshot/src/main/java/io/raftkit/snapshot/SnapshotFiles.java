@@ -1,14 +1,20 @@
 package io.raftkit.snapshot;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftkit.error.StorageException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.LogId;
 import io.raftkit.spi.DirectoryLock;
 import io.raftkit.spi.DurableFiles;
+import io.raftkit.spi.StateMachine.Capture;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -36,6 +42,7 @@ final class SnapshotFiles {
     private static final Pattern RENAMED = Pattern.compile(COMPLETE.pattern() + Pattern.quote(AGAIN));
 
     private static final String NOTE = "note.txt";
+    private static final String CHECKPOINT = "checkpoint";
     private static final String FILES = ".files";
 
     /** A directory of linked files. The groups: the snapshot's file, and what follows if that is not complete. */
@@ -98,6 +105,34 @@ final class SnapshotFiles {
             prepare();
             DurableFiles.write(directory.resolve(NOTE), note);
         }
+    }
+
+    void writeCheckpoint(Capture content) throws IOException {
+        prepare();
+        Path temporary = directory.resolve(CHECKPOINT + ".tmp");
+        try {
+            try (FileChannel channel = FileChannel.open(temporary, CREATE, TRUNCATE_EXISTING, WRITE)) {
+                content.writeTo(Channels.newOutputStream(channel));
+                channel.force(true);
+            }
+            Files.move(temporary, directory.resolve(CHECKPOINT), ATOMIC_MOVE);
+            sync();
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    Optional<InputStream> openCheckpoint() throws IOException {
+        Path file = directory.resolve(CHECKPOINT);
+        return Files.notExists(file) ? Optional.empty() : Optional.of(Files.newInputStream(file));
+    }
+
+    void deleteCheckpoint() throws IOException {
+        Files.deleteIfExists(directory.resolve(CHECKPOINT));
+    }
+
+    void setCheckpointAside() throws IOException {
+        Files.move(directory.resolve(CHECKPOINT), directory.resolve(CHECKPOINT + ".unreadable"), ATOMIC_MOVE);
     }
 
     /** Locks the directory, which must exist. */

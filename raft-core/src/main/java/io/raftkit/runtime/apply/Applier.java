@@ -23,6 +23,7 @@ import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.EventFeed;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.session.SessionExpiry;
+import io.raftkit.runtime.snapshot.Checkpoint;
 import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.snapshot.StateHasher;
@@ -59,6 +60,7 @@ public final class Applier {
     private final StateCommitter committer;
     private final ConditionTracker condition;
     private final ReplayGuard guard;
+    private final Checkpoint checkpoint;
     private final Lifecycle lifecycle;
     private final Measurements measurements;
     private final BatchTime time = new BatchTime();
@@ -77,6 +79,10 @@ public final class Applier {
     private long configurationIndex;
     private long lastTerm;
     private long lastTimestamp;
+    private long lastCommand;
+
+    private volatile boolean isBetweenEntries = true;
+    private boolean hasTriedCheckpoint;
 
     /** The entries after the last applied one, if their batch has ended early. */
     private List<LogEntry> restOfBatch = List.of();
@@ -103,6 +109,7 @@ public final class Applier {
             StateCommitter committer,
             ConditionTracker condition,
             ReplayGuard guard,
+            Checkpoint checkpoint,
             Lifecycle lifecycle,
             Measurements measurements) {
         this.loops = loops;
@@ -123,6 +130,7 @@ public final class Applier {
         committer.connect(this::metadata, this::schedule);
         this.condition = condition;
         this.guard = guard;
+        this.checkpoint = checkpoint;
         this.lifecycle = lifecycle;
         this.measurements = measurements;
         hasher.connect(this::schedule);
@@ -176,6 +184,10 @@ public final class Applier {
         if (committer.isWaiting() || lastApplied >= hasher.limit()) {
             return;
         }
+        if (!hasTriedCheckpoint && lastApplied < checkpoint.usableIndex()) {
+            tryCheckpoint();
+            return;
+        }
         List<LogEntry> batch = restOfBatch;
         if (batch.isEmpty()) {
             batch = log.read(lastApplied, target, settings.config().maxBatchBytes());
@@ -185,7 +197,10 @@ public final class Applier {
             return;
         }
         long begun = loops.apply().nanoTime();
+        isBetweenEntries = false;
         List<LogEntry> entries = batch.subList(0, applyWithinTime(batch, begun));
+        checkpoint.applied(lastApplied);
+        isBetweenEntries = true;
         if (!condition.now().canRead() || entries.isEmpty()) {
             return;
         }
@@ -207,11 +222,34 @@ public final class Applier {
         hasher.applied();
         long bytes = LogEntry.sizeBytes(entries);
         committer.applied(lastApplied, bytes); // first: a snapshot may commit the state
-        snapshotTaker.applied(entries, bytes, applyNanos, this::metadata);
+        if (guard.countsForSnapshot(entries.get(0).index())) {
+            snapshotTaker.applied(entries, bytes, applyNanos, this::metadata);
+        }
         afterApplying.run();
         if (lastApplied < commitIndex) {
             schedule();
         }
+    }
+
+    /** Waits for the commit index first: the state must never be ahead of what the core knows to be committed. */
+    private void tryCheckpoint() {
+        if (commitIndex >= checkpoint.usableIndex()) {
+            hasTriedCheckpoint = true;
+            restorer.restoreCheckpoint(guard.needsTrial()).ifPresent(restored -> {
+                guard.startsFromCheckpoint();
+                continueAfter(restored);
+            });
+            schedule();
+        }
+    }
+
+    /** False while a batch is applied, and for good after a command has failed halfway. */
+    boolean isBetweenEntries() {
+        return isBetweenEntries;
+    }
+
+    long lastCommand() {
+        return lastCommand;
     }
 
     /** Applies entries from the beginning of a batch, and returns their number. */
@@ -300,6 +338,7 @@ public final class Applier {
     }
 
     private Bytes applyCommand(LogEntry entry) {
+        lastCommand = entry.index();
         if (!isMachineUsed) {
             isMachineUsed = true;
             application.markUsed();
@@ -316,7 +355,7 @@ public final class Applier {
         }
     }
 
-    private SnapshotMetadata metadata() {
+    SnapshotMetadata metadata() {
         Configuration configuration = state.configuration();
         if (configuration == null) {
             throw new IllegalStateException(settings + " has applied " + lastApplied + " but no configuration");

@@ -9,6 +9,7 @@ import io.raftkit.spi.LogWrite;
 import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The log: all entries in the store, and the most recent ones on the heap as well. */
@@ -19,6 +20,8 @@ public final class NodeLog {
 
     /** The index before the first entry. */
     private volatile long baseIndex;
+
+    private CompletionStage<Void> lastWrite = CompletableFuture.completedFuture(null);
 
     @Inject
     public NodeLog(LogStore store, RecoveredLog recovered, NodeSettings settings) {
@@ -32,7 +35,16 @@ public final class NodeLog {
     public CompletionStage<Void> write(Effect.Persist effect) {
         tail.truncateAfter(effect.truncateAfter());
         tail.append(effect.entries());
-        return store.write(new LogWrite(effect.hardState(), effect.truncateAfter(), effect.entries()));
+        CompletionStage<Void> written =
+                store.write(new LogWrite(effect.hardState(), effect.truncateAfter(), effect.entries()));
+        lastWrite = written;
+        return written;
+    }
+
+    /** Asked after the raft loop has ended. Writes complete in order, and none succeeds after a failure. */
+    public boolean areAllWritesDurable() {
+        CompletableFuture<Void> last = lastWrite.toCompletableFuture();
+        return last.isDone() && !last.isCompletedExceptionally();
     }
 
     /** Removes all entries; the next one follows {@code lastIncluded}, the end of a snapshot. */

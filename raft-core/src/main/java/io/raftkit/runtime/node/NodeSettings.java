@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param neverBootstraps whether it begins no cluster with empty stores
  * @param holdsVersion whether a new version of the application waits for an operator
  * @param memberPolicy how it replaces and removes silent members while it leads
+ * @param checkpointTimeout how long a clean stop may take to save the state; zero for no checkpoints
  */
 public record NodeSettings(
         GroupId group,
@@ -47,7 +48,8 @@ public record NodeSettings(
         NodeLimits limits,
         boolean neverBootstraps,
         boolean holdsVersion,
-        MemberPolicy memberPolicy) {
+        MemberPolicy memberPolicy,
+        Duration checkpointTimeout) {
     public NodeSettings {
         members = List.copyOf(members);
         long named = members.stream().map(Endpoint::id).distinct().count();
@@ -89,7 +91,8 @@ public record NodeSettings(
                 NodeLimits.NONE,
                 false,
                 false,
-                MemberPolicy.NONE);
+                MemberPolicy.NONE,
+                Duration.ZERO);
     }
 
     /** The settings of a node whose state machine may block, and that delays no requests. */
@@ -130,7 +133,8 @@ public record NodeSettings(
                 limits,
                 neverBootstraps,
                 holdsVersion,
-                memberPolicy);
+                memberPolicy,
+                checkpointTimeout);
     }
 
     /** These settings, with the limits of a host. */
@@ -150,7 +154,8 @@ public record NodeSettings(
                 ofHost,
                 neverBootstraps,
                 holdsVersion,
-                memberPolicy);
+                memberPolicy,
+                checkpointTimeout);
     }
 
     /** The id and address of this node. */

@@ -67,6 +67,11 @@ public final class Peers {
         return configuration.levels().features();
     }
 
+    /** The application version of that configuration. From any thread. */
+    public int activeVersion() {
+        return configuration.levels().application();
+    }
+
     /** See {@link Transport#link}. */
     public Optional<Transport.Link> link(NodeId peer) {
         return transport.link(peer);

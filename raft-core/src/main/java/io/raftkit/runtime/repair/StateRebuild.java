@@ -68,6 +68,7 @@ public final class StateRebuild {
     private final NodeSettings settings;
     private final ConditionTracker condition;
     private final Applier applier;
+    private final ReplayGuard guard;
     private final SnapshotSender sender;
     private final SnapshotReceiver receiver;
     private final Peers peers;
@@ -91,6 +92,7 @@ public final class StateRebuild {
             NodeSettings settings,
             ConditionTracker condition,
             Applier applier,
+            ReplayGuard guard,
             SnapshotSender sender,
             SnapshotReceiver receiver,
             Peers peers,
@@ -102,6 +104,7 @@ public final class StateRebuild {
         this.settings = settings;
         this.condition = condition;
         this.applier = applier;
+        this.guard = guard;
         this.sender = sender;
         this.receiver = receiver;
         this.peers = peers;
@@ -188,6 +191,7 @@ public final class StateRebuild {
     public void onRequest(NodeId from, Message.RequestState request) {
         if (!condition.now().canSnapshot()
                 || applier.lastApplied() < Math.max(1, request.minIndex())
+                || guard.withholdsState()
                 || !preference.grantsRequest()) {
             return;
         }

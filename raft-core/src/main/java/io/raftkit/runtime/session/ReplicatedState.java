@@ -21,6 +21,7 @@ import io.raftkit.runtime.version.Declarations;
 import io.raftkit.runtime.version.OwnShapes;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.shapes.ApplyScope;
+import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.SnapshotStore;
 import io.raftkit.spi.StateMachine;
@@ -28,6 +29,7 @@ import io.raftkit.spi.StateMachine.ApplyContext;
 import io.raftkit.spi.StateMachine.Capture;
 import io.raftkit.spi.StateMachine.Checked;
 import jakarta.inject.Inject;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
@@ -54,6 +56,7 @@ public final class ReplicatedState {
     private @Nullable AdditionCheck additions;
     private long versionChanges;
     private boolean hasContent;
+    private long restoredIndex;
     private boolean precedesVersionInForce;
 
     /** A state that belongs to no node, and is not compared with that of other members. */
@@ -227,6 +230,52 @@ public final class ReplicatedState {
                 sessions, shapes.scope(levels, declarations().inForce()).capture(machine), levels);
     }
 
+    /** Captures the present state for a checkpoint: see {@link NonEmptyCapture}. */
+    public Capture captureUnlessEmpty() throws IOException {
+        SnapshotScope scope = shapes.scope(levels(), declarations().inForce());
+        for (StateMachine part : application.parts()) {
+            if (!part.equals(machine)) { // the names around an empty part would hide it
+                try (NonEmptyCapture capture = new NonEmptyCapture(scope.capture(part))) {
+                    capture.probe();
+                }
+            }
+        }
+        return SnapshotContent.capture(sessions, new NonEmptyCapture(scope.capture(machine)), levels());
+    }
+
+    /** Copies the state before the first entry, for {@link #restoreInitial}. */
+    public Bytes captureInitial() throws IOException {
+        ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        try (Capture capture = shapes.ownScope().capture(machine)) {
+            capture.writeTo(copy);
+        }
+        return Bytes.wrap(copy.toByteArray());
+    }
+
+    /** Applies entries to the same state machine without events or checksums. A restore must follow. */
+    public Consumer<LogEntry> trial(int ownVersion) {
+        ReplicatedState trial = new ReplicatedState(application, new EventFeed(), shapes);
+        if (restoredIndex > 0) {
+            trial.sessions = sessions;
+            trial.configuration = configuration;
+        }
+        return entry -> {
+            if (!trial.follow(entry) && entry.type() != EntryType.NO_OP) {
+                var unused = trial.apply(entry, trial.levels(), ownVersion);
+            }
+        };
+    }
+
+    /** Undoes a first {@link #restore} that has failed. */
+    public void restoreInitial(Bytes copy) throws IOException {
+        shapes.ownScope().restore(machine, copy.asInputStream());
+    }
+
+    /** The end of the snapshot or checkpoint that was restored last; 0 if there was none. */
+    public long restoredIndex() {
+        return restoredIndex;
+    }
+
     /** Replaces the state by that of a snapshot. A durable state machine has committed it when this returns. */
     public void restore(InputStream source, SnapshotMetadata metadata) throws IOException {
         SnapshotContent content =
@@ -236,6 +285,7 @@ public final class ReplicatedState {
         shapes.scope(metadata.configuration().levels(), recorded)
                 .restore(machine, application.names().requireToRestore(content.state()));
         continueAfter(metadata, content.sessions());
+        restoredIndex = metadata.lastIncluded().index();
         first.restored(metadata.lastIncluded().index());
         Optional<DurableStateMachine> durable = application.durable();
         if (durable.isPresent()) {

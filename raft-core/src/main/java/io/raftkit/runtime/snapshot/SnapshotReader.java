@@ -65,7 +65,12 @@ public final class SnapshotReader {
 
     /** The stream fails once the node stops, so that closing the node does not wait until a large state is restored. */
     public InputStream open(Snapshot snapshot) throws IOException {
-        return new Buffered(new LimitedInput(store.open(snapshot), snapshot.sizeBytes()));
+        return read(store.open(snapshot), snapshot.sizeBytes());
+    }
+
+    /** Like {@link #open}, for a state from another source. */
+    public InputStream read(InputStream state, long sizeBytes) {
+        return new Buffered(new LimitedInput(state, sizeBytes));
     }
 
     private static final class Buffered extends BufferedInputStream implements FileLinks.Input {

@@ -427,6 +427,16 @@ public final class SnapshotTaker {
         answers.forEach(answer -> take(metadata, answer));
     }
 
+    /** The last entry of the latest snapshot that was taken or restored; 0 if there is none. */
+    public long lastIndex() {
+        return last == null ? 0 : last.index();
+    }
+
+    /** Whether the node takes snapshots by itself, and restarts from them. */
+    public boolean replacesLog() {
+        return !durability.isStateOnDisk() && !durability.keepsWholeLog() && schedule.isEverDue();
+    }
+
     public boolean isWriting() {
         return isWriting;
     }

@@ -29,6 +29,7 @@ final class SnapshotWriter {
     private static final int BYTES_BETWEEN_REPORTS = 1 << 20;
 
     private final SnapshotStore store;
+    private final Checkpoint checkpoint;
     private final EventLoops loops;
     private final EventLoop loop;
     private final NodeSettings settings;
@@ -38,12 +39,14 @@ final class SnapshotWriter {
     @Inject
     SnapshotWriter(
             SnapshotStore store,
+            Checkpoint checkpoint,
             EventLoops loops,
             NodeLoops nodeLoops,
             NodeSettings settings,
             Lifecycle lifecycle,
             EventReporter reporter) {
         this.store = store;
+        this.checkpoint = checkpoint;
         this.loops = loops;
         this.loop = nodeLoops.snapshot();
         this.settings = settings;
@@ -63,7 +66,9 @@ final class SnapshotWriter {
             try (OutputStream output = new Buffered(new LimitedOutput(writer.output(), metadata, expectedBytes))) {
                 capture.writeTo(output);
             }
-            return writer.commit();
+            Snapshot taken = writer.commit();
+            checkpoint.supersededUpTo(taken.index());
+            return taken;
         }
     }
 

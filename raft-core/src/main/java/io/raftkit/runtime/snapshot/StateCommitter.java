@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,6 +95,12 @@ public final class StateCommitter {
 
     private boolean isSnapshotWritten = true;
     private long snapshotWrittenAt;
+
+    /** The commit that waits for the commit loop, which drops it if the node stops. */
+    private volatile DurableStateMachine.@Nullable Commit unfinished;
+
+    /** Stays true if a commit fails in a way that allows no further one. */
+    private volatile boolean isFinishing;
 
     private volatile long durableIndex;
     private volatile boolean isWaitingForLog;
@@ -337,6 +344,7 @@ public final class StateCommitter {
             return;
         }
         isCommitting = true;
+        unfinished = commit;
         diskPolicy.stateCommitBegins();
         List<Runnable> tasks = List.copyOf(afterCommit);
         afterCommit.clear();
@@ -344,7 +352,10 @@ public final class StateCommitter {
         trailing.limitTo(space.trailingBytes(durable.sizeBytes(), trailing.keptBytes()));
         long givenUp = isSnapshotNeeded() || isDamaged() ? 0 : trailing.beginsAfter();
         loops.commit().execute(lifecycle.guard(() -> {
+            unfinished = null;
+            isFinishing = true;
             boolean isDone = finish(commit, of);
+            isFinishing = false;
             if (isDone) {
                 space.deleteSnapshotsBefore(givenUp);
             }
@@ -353,6 +364,27 @@ public final class StateCommitter {
                 ended(isDone ? new Snapshot(of, 0, 0) : null);
             }));
         }));
+    }
+
+    /** The last entry that is known to be committed to the state on disk. */
+    public long committedIndex() {
+        return committed == null ? 0 : committed.index();
+    }
+
+    /** Commits on the calling thread, after the loops have ended. The log must hold all applied entries durably. */
+    public void commitAtStop() throws IOException {
+        if (isFinishing) {
+            throw new IOException("the previous commit has not finished");
+        }
+        DurableStateMachine.Commit previous = unfinished;
+        if (previous != null) {
+            previous.finish();
+        }
+        SnapshotMetadata of = metadata.get();
+        Objects.requireNonNull(machine)
+                .commit(state.position(of, trailing.encode()))
+                .finish();
+        state.committed(of);
     }
 
     private boolean finish(DurableStateMachine.Commit commit, SnapshotMetadata of) {

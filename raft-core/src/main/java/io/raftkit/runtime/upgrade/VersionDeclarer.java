@@ -15,7 +15,7 @@ import io.raftkit.runtime.request.EarlyCommands;
 import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.ReplicatedState;
-import io.raftkit.runtime.snapshot.SnapshotSchedule;
+import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.Durability;
 import io.raftkit.runtime.version.Declaration;
@@ -58,7 +58,7 @@ public final class VersionDeclarer {
     private final PendingProposals proposals;
     private final EarlyCommands earlyCommands;
     private final StateCommitter committer;
-    private final SnapshotSchedule schedule;
+    private final SnapshotTaker taker;
     private final Durability durability;
     private final Inbox inbox;
     private final Lifecycle lifecycle;
@@ -85,7 +85,7 @@ public final class VersionDeclarer {
             PendingProposals proposals,
             EarlyCommands earlyCommands,
             StateCommitter committer,
-            SnapshotSchedule schedule,
+            SnapshotTaker taker,
             Durability durability,
             RecoveredLog log,
             Inbox inbox,
@@ -102,7 +102,7 @@ public final class VersionDeclarer {
         this.proposals = proposals;
         this.earlyCommands = earlyCommands;
         this.committer = committer;
-        this.schedule = schedule;
+        this.taker = taker;
         this.durability = durability;
         this.recoveredIndex = log.lastIndex();
         this.inbox = inbox;
@@ -148,7 +148,11 @@ public final class VersionDeclarer {
         }
         boolean hasLevel = configuration.levels().features() >= Levels.SHAPES;
         boolean hasShapes = shapes.areKnown() || !declared.equals(Declarations.NONE);
-        if (isBusy || !(hasShapes || rollout.isAheadOf(configuration))) {
+        if (isBusy) {
+            return;
+        }
+        if (!hasShapes && !rollout.isAheadOf(configuration)) {
+            saveStateIfDue();
             return;
         }
         boolean holds = settings.holdsVersion() && rollout.isAheadOf(configuration);
@@ -165,12 +169,7 @@ public final class VersionDeclarer {
             if (hasLevel ? !isHeld : !holds) {
                 release(configuration);
             }
-            if (hasLevel
-                    && shapes.areKnown()
-                    && state.precedesVersionInForce()
-                    && state.objectionToSnapshot() == null) {
-                saveState();
-            }
+            saveStateIfDue();
         }
     }
 
@@ -211,11 +210,19 @@ public final class VersionDeclarer {
     }
 
     /** The next version may no longer have the fields or the behaviour that earlier commands need. */
-    private void saveState() {
+    private void saveStateIfDue() {
+        // A state machine on bytes may have an empty capture, unless its state has come from one.
+        boolean canCapture = shapes.areKnown() || state.restoredIndex() > 0;
+        if (!canCapture
+                || state.levels().features() < Levels.SHAPES
+                || !state.precedesVersionInForce()
+                || state.objectionToSnapshot() != null) {
+            return;
+        }
         if (durability.isStateOnDisk()) {
             state.savedInVersionInForce();
             committer.afterCommit(() -> {});
-        } else if (!guard.hasWaived() && !durability.keepsWholeLog() && schedule.isEverDue()) {
+        } else if (taker.replacesLog() && !guard.hasReplayedWithoutSource()) {
             long changes = state.versionChanges();
             snapshot(() -> {
                 if (changes == state.versionChanges()) {

@@ -64,6 +64,7 @@ public record ApplicationSpec(
         Optional<Integer> features = given.find(Settings.NEWEST_FEATURES);
         Optional<Integer> version = given.find(Settings.APPLICATION_VERSION);
         Optional<Boolean> holds = given.find(Settings.HOLD_VERSION);
+        Optional<Duration> checkpointTimeout = given.find(Settings.CHECKPOINT_TIMEOUT);
         Optional<Boolean> outvotes = given.find(Settings.OUTVOTE_REPLICAS);
         Optional<Integer> keepVoters = given.find(Settings.KEEP_VOTERS);
         Optional<Duration> replaceAfter = given.find(Settings.REPLACE_AFTER);
@@ -80,6 +81,7 @@ public record ApplicationSpec(
             replaceAfter.ifPresent(group::replaceAfter);
             removeAfter.ifPresent(group::removeAfter);
             holds.ifPresent(group::holdVersion);
+            checkpointTimeout.ifPresent(group::checkpointTimeout);
             outvotes.ifPresent(group::outvoteReplicas);
             linger.ifPresent(group::linger);
             features.ifPresent(group::newestFeatures);

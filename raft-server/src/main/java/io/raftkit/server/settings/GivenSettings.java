@@ -69,6 +69,8 @@ public final class GivenSettings {
             node.applicationVersion((Integer) value);
         } else if (setting.equals(Settings.HOLD_VERSION)) {
             node.holdVersion((Boolean) value);
+        } else if (setting.equals(Settings.CHECKPOINT_TIMEOUT)) {
+            node.checkpointTimeout((Duration) value);
         } else if (setting.equals(Settings.OUTVOTE_REPLICAS)) {
             node.outvoteReplicas((Boolean) value);
         } else if (setting.equals(Settings.KEEP_VOTERS)) {

@@ -97,6 +97,8 @@ public final class Settings {
             named(Setting.of("outvoteReplicas", Boolean.class), "=false only reports that this replica differs");
     public static final Setting<Boolean> HOLD_VERSION =
             named(Setting.of("holdVersion", Boolean.class), "a new application version waits for its confirmation");
+    public static final Setting<Duration> CHECKPOINT_TIMEOUT =
+            named(Setting.of("checkpointTimeout", Duration.class), "how long a stop may save the state; 0s for never");
     public static final Setting<Boolean> IN_MEMORY = flag("inMemory", "a single node that stores nothing");
     public static final Setting<Boolean> FOREIGN_FILES =
             flag("foreignFiles", "allows other programs' files in a new directory");

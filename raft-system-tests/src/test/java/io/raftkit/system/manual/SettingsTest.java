@@ -100,8 +100,13 @@ class SettingsTest {
 
     @Test
     void serverTakesTheListedSettingsByNameAndNoOthers() throws Exception {
-        Set<String> listed = new TreeSet<>(
-                List.of("linger", "newestFeatures", "applicationVersion", "holdVersion", "outvoteReplicas"));
+        Set<String> listed = new TreeSet<>(List.of(
+                "linger",
+                "newestFeatures",
+                "applicationVersion",
+                "holdVersion",
+                "checkpointTimeout",
+                "outvoteReplicas"));
         listed.addAll(List.of("keepVoters", "replaceAfter", "removeAfter"));
         for (String heading : List.of("Server", "Node", "Network", "Log on disk", "Snapshots on disk")) {
             listed.addAll(new SettingsTable(heading).names());

@@ -105,6 +105,11 @@ record NodeRun<S>(RaftNode node, S stateMachine, CuttableTransport transport) {
         }
 
         @Override
+        public boolean isCrashing() {
+            return transport.isCut();
+        }
+
+        @Override
         public EventLoop open(String name) {
             return threads.open(name);
         }

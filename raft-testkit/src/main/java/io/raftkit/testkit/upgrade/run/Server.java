@@ -81,7 +81,7 @@ final class Server {
                 && node.risks().stream().noneMatch(risk -> risk.kind() == Risk.Kind.VERSION_HELD);
     }
 
-    /** In virtual time, this is a crash: the node cannot wait for a successor. */
+    /** In virtual time, a leader cannot wait for a successor. */
     void close() {
         node.close();
         if (machine instanceof AutoCloseable closeable) {

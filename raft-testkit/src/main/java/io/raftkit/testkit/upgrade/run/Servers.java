@@ -8,7 +8,9 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
+import io.raftkit.runtime.SkippingLoops;
 import io.raftkit.spi.Admission;
+import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.testkit.simulation.environment.LocalClock;
 import io.raftkit.testkit.simulation.environment.VirtualLoops;
@@ -24,6 +26,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,6 +48,32 @@ final class Servers implements AutoCloseable {
     private final RaftConfig config;
     private final Journal journal;
     private final MemoryNetwork network;
+    private boolean isCrashing;
+
+    /** Tells a node whether it is stopped or crashes. */
+    private final class CrashingLoops implements SkippingLoops {
+        private final VirtualLoops loops = loops();
+
+        @Override
+        public boolean isCrashing() {
+            return isCrashing;
+        }
+
+        @Override
+        public void connect(LongFunction<CompletableFuture<?>> skipTo) {
+            loops.connect(skipTo);
+        }
+
+        @Override
+        public EventLoop open(String name) {
+            return loops.open(name);
+        }
+
+        @Override
+        public void close() {
+            loops.close();
+        }
+    }
 
     Servers(SplittableRandom random, boolean compacts, Journal journal) {
         this.random = random;
@@ -102,7 +131,7 @@ final class Servers implements AutoCloseable {
                     .transport(network.transport(id))
                     .admission(Admission.ANY)
                     .config(config)
-                    .loops(loops())
+                    .loops(new CrashingLoops())
                     .random(random.split())
                     .build();
             running.put(id, new Server(node, machine, deployment));
@@ -116,6 +145,13 @@ final class Servers implements AutoCloseable {
     /** Stops a node, if it runs. */
     void stop(NodeId id) {
         Optional.ofNullable(running.remove(id)).ifPresent(Server::close);
+    }
+
+    /** Ends a node without a checkpoint. */
+    void crash(NodeId id) {
+        isCrashing = true;
+        stop(id);
+        isCrashing = false;
     }
 
     void pass(Duration duration) {

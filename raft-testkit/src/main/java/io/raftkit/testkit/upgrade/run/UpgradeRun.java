@@ -287,7 +287,7 @@ public final class UpgradeRun {
         Duration time = Duration.ofMillis(1L << random.nextInt(13));
         if (random.nextBoolean()) {
             steps.add("crash " + id + " for " + time.toMillis() + " ms");
-            servers.stop(id);
+            servers.crash(id);
             servers.pass(time);
             servers.network().connect(id);
             servers.start(id, server.deployment());

@@ -1,0 +1,127 @@
+package io.raftkit.runtime.apply;
+
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
+import io.raftkit.runtime.node.NodeLog;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.session.NonEmptyCapture;
+import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.snapshot.Checkpoint;
+import io.raftkit.runtime.snapshot.SnapshotTaker;
+import io.raftkit.runtime.snapshot.StateCommitter;
+import io.raftkit.runtime.state.ConditionTracker;
+import io.raftkit.runtime.state.Durability;
+import io.raftkit.runtime.version.Rollout;
+import io.raftkit.spi.EventLoops;
+import io.raftkit.spi.StateMachine.Capture;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Saves the state of a node that stops, for the next version of the application (ADR 0064). Runs after the node's loops
+ * have ended, so nothing else uses the state machine.
+ */
+public final class CleanStop {
+    private static final Logger LOG = LoggerFactory.getLogger(CleanStop.class);
+
+    private final NodeSettings settings;
+    private final Checkpoint checkpoint;
+    private final Applier applier;
+    private final ReplayGuard guard;
+    private final ReplicatedState state;
+    private final Rollout rollout;
+    private final StateCommitter committer;
+    private final SnapshotTaker taker;
+    private final Durability durability;
+    private final ConditionTracker condition;
+    private final NodeLog log;
+    private final EventLoops loops;
+
+    @Inject
+    CleanStop(
+            NodeSettings settings,
+            Checkpoint checkpoint,
+            Applier applier,
+            ReplayGuard guard,
+            ReplicatedState state,
+            Rollout rollout,
+            StateCommitter committer,
+            SnapshotTaker taker,
+            Durability durability,
+            ConditionTracker condition,
+            NodeLog log,
+            EventLoops loops) {
+        this.settings = settings;
+        this.checkpoint = checkpoint;
+        this.applier = applier;
+        this.guard = guard;
+        this.state = state;
+        this.rollout = rollout;
+        this.committer = committer;
+        this.taker = taker;
+        this.durability = durability;
+        this.condition = condition;
+        this.log = log;
+        this.loops = loops;
+    }
+
+    /** Saves the state within the remaining time. A failure is only logged: the log has all commands. */
+    public void saveState(LongSupplier nanosLeft) {
+        if (!checkpoint.isEnabled() || !isTrusted() || !isNeeded()) {
+            return;
+        }
+        BooleanSupplier isLate = () -> nanosLeft.getAsLong() <= 0;
+        if (isLate.getAsBoolean() || !loops.runWithin(() -> save(isLate), Duration.ofNanos(nanosLeft.getAsLong()))) {
+            warn("it needs more than the checkpointTimeout of "
+                    + settings.checkpointTimeout().toMillis() + " ms");
+        }
+    }
+
+    private boolean isTrusted() {
+        Configuration configuration = state.configuration();
+        return applier.isBetweenEntries()
+                && configuration != null
+                && configuration.levels().features() >= Levels.SHAPES
+                && !rollout.isAheadOf(configuration)
+                && condition.now().canSnapshot()
+                && condition.now().divergence() == null
+                && !guard.hasReplayedWithoutSource();
+    }
+
+    private boolean isNeeded() {
+        return durability.isStateOnDisk()
+                ? applier.lastCommand() > committer.committedIndex()
+                : applier.lastCommand() > taker.lastIndex() && taker.replacesLog() && !checkpoint.isStored();
+    }
+
+    private void save(BooleanSupplier isLate) {
+        try {
+            if (!durability.isStateOnDisk()) {
+                try (Capture capture = state.captureUnlessEmpty()) {
+                    checkpoint.save(applier.metadata(), capture, isLate);
+                }
+            } else if (committer.isLogDurableTo(applier.lastApplied()) || log.areAllWritesDurable()) {
+                committer.commitAtStop();
+            } else {
+                warn("its log is not durable up to the last applied entry");
+            }
+        } catch (NonEmptyCapture.EmptyException e) {
+            LOG.debug("{} writes no checkpoint, because its capture is empty", settings);
+        } catch (IOException | RuntimeException | Error e) {
+            warn(e.toString());
+        }
+    }
+
+    private void warn(String reason) {
+        LOG.warn(
+                "{} stops without saving its state: {}. Nothing is lost, but a higher applicationVersion would"
+                        + " replay the log: take a snapshot before you upgrade",
+                settings,
+                reason);
+    }
+}

@@ -1,0 +1,227 @@
+package io.raftkit.runtime.snapshot;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.CorruptRecordException;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Snapshot;
+import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.spi.CheckpointStore;
+import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine.Capture;
+import jakarta.inject.Inject;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The state of the last clean stop, as the {@link CheckpointStore} holds it (ADR 0064). Only the active version writes
+ * one, so its metadata names that version. {@code docs/FORMATS.md} describes the bytes. From any thread.
+ */
+@NodeScope
+public final class Checkpoint {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final int MAX_HEADER_BYTES = 1 << 20;
+
+    /** The CRC-32C of any bytes that are followed by their own CRC-32C in little-endian order. */
+    private static final long CRC_RESIDUE = 0x48674BC7L;
+
+    private record Header(UUID incarnation, SnapshotMetadata metadata) {
+        static Header readFrom(InputStream stored) throws IOException {
+            DataInputStream source = new DataInputStream(stored);
+            UUID incarnation = new UUID(source.readLong(), source.readLong());
+            int length = Math.max(0, Math.min(source.readInt(), MAX_HEADER_BYTES));
+            try {
+                return new Header(
+                        incarnation,
+                        Snapshot.decode(Bytes.wrap(source.readNBytes(length))).metadata());
+            } catch (CorruptRecordException e) {
+                throw new IOException("its header is corrupt", e);
+            }
+        }
+
+        void writeTo(DataOutputStream target) throws IOException {
+            Bytes description = new Snapshot(metadata, 0, 0).encode();
+            target.writeLong(incarnation.getMostSignificantBits());
+            target.writeLong(incarnation.getLeastSignificantBits());
+            target.writeInt(description.length());
+            description.writeTo(target);
+        }
+    }
+
+    private final NodeSettings settings;
+    private final RecoveredLog log;
+    private final @Nullable CheckpointStore store;
+
+    private volatile @Nullable SnapshotMetadata stored;
+    private volatile boolean isOfEarlierVersion;
+
+    @Inject
+    Checkpoint(NodeSettings settings, SnapshotStore snapshots, RecoveredLog log) {
+        this.settings = settings;
+        this.log = log;
+        this.store = snapshots instanceof CheckpointStore checkpoints ? checkpoints : null;
+    }
+
+    public boolean isEnabled() {
+        return store != null && !settings.checkpointTimeout().isZero();
+    }
+
+    /** Finds the checkpoint at the start, and deletes one that belongs to another log or cluster. */
+    public void recover(Configuration latest) {
+        try (InputStream source = store == null ? null : store.openCheckpoint().orElse(null)) {
+            if (source == null) {
+                return;
+            }
+            Header header = Header.readFrom(source);
+            Configuration then = header.metadata().configuration();
+            if (header.incarnation().equals(log.incarnation().value())
+                    && then.clusterId().equals(latest.clusterId())
+                    && log.contains(header.metadata().lastIncluded())) {
+                stored = header.metadata();
+                isOfEarlierVersion =
+                        then.levels().application() < settings.levels().application();
+                return;
+            }
+        } catch (IOException e) {
+            setAside(e);
+            return;
+        }
+        delete();
+    }
+
+    /** The last entry of the checkpoint if this version should start from it; otherwise 0. */
+    public long usableIndex() {
+        SnapshotMetadata present = stored;
+        return present != null && isOfEarlierVersion && isEnabled()
+                ? present.lastIncluded().index()
+                : 0;
+    }
+
+    /** Whether the checkpoint of an earlier stop is still needed. */
+    public boolean isStored() {
+        return stored != null;
+    }
+
+    /** The log is applied up to {@code index}. A version that does not use the checkpoint now has a newer state. */
+    public void applied(long index) {
+        if (usableIndex() == 0) {
+            supersededUpTo(index);
+        }
+    }
+
+    /** Deletes the checkpoint unless it ends after {@code index}. */
+    public void supersededUpTo(long index) {
+        SnapshotMetadata present = stored;
+        if (present != null && present.lastIncluded().index() <= index) {
+            delete();
+        }
+    }
+
+    private void delete() {
+        stored = null;
+        try {
+            Objects.requireNonNull(store).deleteCheckpoint();
+        } catch (IOException e) {
+            LOG.warn("{} cannot delete its outdated checkpoint: {}", settings, e.toString());
+        }
+    }
+
+    public void setAside(Throwable reason) {
+        LOG.warn("{} cannot read the checkpoint of its last stop, and sets it aside: {}", settings, reason.toString());
+        stored = null;
+        try {
+            Objects.requireNonNull(store).setCheckpointAside();
+        } catch (IOException e) {
+            LOG.warn("{} cannot set its checkpoint aside: {}", settings, e.toString());
+        }
+    }
+
+    /** Reads the whole checkpoint, so that no corrupt byte reaches the state machine. Empty if it was set aside. */
+    public Optional<Snapshot> verify() {
+        try (InputStream source = openStored()) {
+            SnapshotMetadata metadata = Header.readFrom(source).metadata();
+            CRC32C crc = new CRC32C();
+            byte[] buffer = new byte[BUFFER_BYTES];
+            long length = 0;
+            int trailer = 0;
+            for (int count = source.read(buffer); count >= 0; count = source.read(buffer)) {
+                crc.update(buffer, 0, count);
+                length += count;
+                for (int i = Math.max(0, count - Integer.BYTES); i < count; i++) {
+                    trailer = (trailer >>> 8) | (Byte.toUnsignedInt(buffer[i]) << 24);
+                }
+            }
+            if (length <= Integer.BYTES || crc.getValue() != CRC_RESIDUE) {
+                throw new IOException("its checksum is wrong");
+            }
+            return Optional.of(new Snapshot(metadata, length - Integer.BYTES, trailer));
+        } catch (IOException e) {
+            setAside(e);
+            return Optional.empty();
+        }
+    }
+
+    /** Reads the state that {@link #verify} has described. */
+    public InputStream open(Snapshot verified) throws IOException {
+        InputStream source = openStored();
+        try {
+            var unused = Header.readFrom(source);
+            return SnapshotStore.verified(verified, source);
+        } catch (IOException e) {
+            source.close();
+            throw e;
+        }
+    }
+
+    private InputStream openStored() throws IOException {
+        return Objects.requireNonNull(store).openCheckpoint().orElseThrow(() -> new IOException("it was deleted"));
+    }
+
+    /** Writes a checkpoint at full speed, and fails as soon as {@code isLate}. */
+    public void save(SnapshotMetadata metadata, Capture state, BooleanSupplier isLate) throws IOException {
+        requireInTime(isLate);
+        Objects.requireNonNull(store).saveCheckpoint(file -> {
+            DataOutputStream target = new DataOutputStream(new BufferedOutputStream(file));
+            new Header(log.incarnation().value(), metadata).writeTo(target);
+            CRC32C crc = new CRC32C();
+            OutputStream checked = new CheckedOutputStream(target, crc) {
+                @Override
+                public void write(byte[] bytes, int from, int length) throws IOException {
+                    requireInTime(isLate);
+                    super.write(bytes, from, length);
+                }
+
+                @Override
+                public void close() {} // the checksum follows
+            };
+            try (OutputStream content = new BufferedOutputStream(checked, BUFFER_BYTES)) {
+                state.writeTo(content);
+            }
+            requireInTime(isLate);
+            target.writeInt(Integer.reverseBytes((int) crc.getValue()));
+            target.flush();
+        });
+    }
+
+    private static void requireInTime(BooleanSupplier isLate) throws IOException {
+        if (isLate.getAsBoolean()) {
+            throw new IOException("checkpointTimeout has passed");
+        }
+    }
+}

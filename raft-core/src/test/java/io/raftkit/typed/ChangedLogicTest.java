@@ -1,0 +1,314 @@
+package io.raftkit.typed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.RaftNode;
+import io.raftkit.RaftNodeBuilder;
+import io.raftkit.StateMachines;
+import io.raftkit.consensus.Message;
+import io.raftkit.fixtures.VirtualCluster;
+import io.raftkit.memory.MemorySnapshotStore;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Risk;
+import io.raftkit.recovery.Survivor;
+import io.raftkit.spi.ForwardingStateMachine;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.Capture;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A version that counts each deposit twice must not change the deposits of the version before it. */
+class ChangedLogicTest extends DepositVersions {
+    // Without schemas.
+    private static final Version<String> ONCE = new Version<>(Ledger.protocol(Codec.TEXT), Long::parseLong);
+    private static final Version<String> TWICE = new Version<>(ONCE.protocol(), text -> 2 * Long.parseLong(text));
+
+    private final Map<String, MemorySnapshotStore> stores = new HashMap<>();
+    private UnaryOperator<RaftNodeBuilder> further = builder -> builder;
+    private UnaryOperator<StateMachine> wrapper = machine -> machine;
+    private int stateRequests;
+
+    @Override
+    RaftNode start(String id, Version<?> version, int declared) {
+        settings = builder -> further.apply(builder.snapshots(store(id)).transport(cluster.losing(id, message -> {
+            stateRequests += message instanceof Message.RequestState ? 1 : 0;
+            return false;
+        })));
+        return super.start(id, version, declared);
+    }
+
+    @Override
+    <C> StateMachine machine(String id, Version<C> version) {
+        return wrapper.apply(version.machine());
+    }
+
+    private MemorySnapshotStore store(String id) {
+        return stores.computeIfAbsent(id, any -> new MemorySnapshotStore());
+    }
+
+    private void beginAlone() {
+        ids = List.of("n1");
+        begin(ONCE, "10");
+    }
+
+    private void crash(String id) {
+        cluster.stop(id);
+        store(id).deleteCheckpoint();
+    }
+
+    private void assertStopSavesNothing() {
+        cluster.stop("n1");
+        assertThat(store("n1").openCheckpoint()).isEmpty();
+    }
+
+    private byte[] checkpoint() throws IOException {
+        return store("n1").openCheckpoint().orElseThrow().readAllBytes();
+    }
+
+    private void capturing(Capture capture) {
+        wrapper = machine -> new ForwardingStateMachine(machine) {
+            @Override
+            public Capture capture() {
+                return capture;
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "1, true", "3, false", "3, true"})
+    void newVersionStartsWhereTheOldOneStopped(int members, boolean hasSnapshot) {
+        ids = IDS.subList(0, members);
+        begin(ONCE, "10");
+        if (hasSnapshot) {
+            ids.forEach(id -> cluster.get(cluster.node(id).snapshot()));
+        }
+        propose("n1", ONCE, "5");
+
+        roll(TWICE, 2);
+
+        assertAllHave(15);
+        assertThat(ids).allMatch(id -> store(id).openCheckpoint().isEmpty());
+        restartAll(TWICE, 2);
+        assertAllHave(15);
+        assertThat(stateRequests).isZero();
+    }
+
+    @Test
+    void rollingUpgradeUnderTrafficAsksForNoSnapshotAndTakesOneDespiteARemovedField() {
+        begin(TIP, new WithTip.Deposit(10, 1));
+        for (String id : List.of("n3", "n2")) {
+            cluster.stop(id);
+            propose("n1", TIP, new WithTip.Deposit(10, 1));
+            start(id, PLAIN, 2);
+            propose("n1", TIP, new WithTip.Deposit(10, 1));
+        }
+        restart("n1", PLAIN, 2);
+
+        assertAllHave(50);
+        assertThat(stateRequests).isZero();
+        assertThat(ids).allMatch(id -> store(id).latest().isPresent());
+    }
+
+    @Test
+    void standaloneNodeTakesItsSnapshotAfterAnUnusedFieldIsRemoved() {
+        ids = List.of("n1");
+        begin(TIP, new WithTip.Deposit(10, 1));
+
+        roll(PLAIN, 2);
+
+        assertThat(store("n1").latest()).isPresent();
+    }
+
+    @Test
+    void removedCommandNeedsNoSourceInACluster() {
+        begin(GIFT, new WithGift.GiftDeposit());
+
+        restartAll(PLAIN, 2);
+
+        assertAllHave(7);
+    }
+
+    @Test
+    void standaloneVersionThatCannotDecodeACommandLeavesTheWayBack() {
+        ids = List.of("n1");
+        begin(GIFT, new WithGift.GiftDeposit());
+
+        assertStopped(restart("n1", PLAIN, 2), "Gift");
+
+        roll(GIFT, 1);
+        assertAllHave(7);
+    }
+
+    @Test
+    void sameVersionReplaysAndDeletesTheCheckpoint() {
+        beginAlone();
+
+        roll(TWICE, 1);
+
+        assertAllHave(20);
+        assertThat(store("n1").openCheckpoint()).isEmpty();
+        assertThat(store("n1").latest()).isEmpty();
+    }
+
+    @Test
+    void inactiveVersionFindsTheCheckpointAgainAndSavesNone() {
+        begin(ONCE, "10");
+        restart("n1", TWICE, 2);
+        restart("n1", TWICE, 2);
+        assertAllHave(10);
+
+        cluster.get(cluster.node("n1").snapshot());
+        propose("n1", ONCE, "0");
+        assertStopSavesNothing();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "no snapshots", "empty", "empty part", "failing", "slow"})
+    void nothingIsSaved(String reason) {
+        switch (reason) {
+            case "off" -> further = builder -> builder.checkpointTimeout(Duration.ZERO);
+            case "no snapshots" -> further = builder -> builder.snapshotPolicy(since -> false);
+            case "failing" ->
+                capturing(target -> {
+                    throw new IOException("the disk is full");
+                });
+            case "slow" ->
+                capturing(target -> {
+                    cluster.pass(Duration.ofSeconds(16));
+                    target.write(1);
+                });
+            default -> capturing(target -> {});
+        }
+        if (reason.equals("empty part")) {
+            UnaryOperator<StateMachine> empty = wrapper;
+            wrapper = machine -> StateMachines.of("bank", empty.apply(machine)).and("tips", TIP.machine(), 1);
+        }
+        beginAlone();
+
+        assertStopSavesNothing();
+    }
+
+    @Test
+    void failedNodeSavesNothing() {
+        beginAlone();
+        var unused = cluster.node("n1").propose(Bytes.utf8("no number"));
+        cluster.await(() -> cluster.node("n1").failure().isPresent());
+
+        assertStopSavesNothing();
+    }
+
+    @Test
+    void nodeThatDiffersSavesNothing() {
+        startAll(ONCE, 1);
+        RaftNode node = restart("n1", TWICE, 1);
+        propose("n2", ONCE, "10");
+        cluster.await(() -> node.risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER));
+
+        assertStopSavesNothing();
+    }
+
+    /** In the incarnation, the header, the state and the checksum. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30, -5, -1})
+    void corruptOrForeignCheckpointIsNotUsed(int position) throws IOException {
+        beginAlone();
+        cluster.stop("n1");
+        byte[] changed = checkpoint();
+        changed[Math.floorMod(position, changed.length)]++;
+        store("n1").saveCheckpoint(target -> target.write(changed));
+
+        startAll(TWICE, 2);
+
+        assertAllHave(20);
+        assertThat(store("n1").openCheckpoint()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoreThatFailsHalfwayIsUndoneAndCorrectedCodeFindsTheCheckpoint(boolean hasSnapshot) {
+        beginAlone();
+        if (hasSnapshot) {
+            cluster.get(cluster.node("n1").snapshot());
+        }
+        propose("n1", ONCE, "5");
+        wrapper = machine -> new ForwardingStateMachine(machine) {
+            @Override
+            public void restore(InputStream source) throws IOException {
+                super.restore(source);
+                if (ONCE.protocol().result(query(Bytes.EMPTY)) == 15) {
+                    throw new IOException("unknown format");
+                }
+            }
+        };
+        roll(TWICE, 2);
+        assertAllHave(hasSnapshot ? 20 : 30);
+
+        wrapper = machine -> machine;
+        roll(TWICE, 2);
+        assertAllHave(15);
+    }
+
+    @Test
+    void rebuildDeletesTheCheckpoint() {
+        begin(ONCE, "10");
+        RaftNode node = restart("n1", ONCE, 2);
+        assertThat(store("n1").openCheckpoint()).isPresent();
+
+        cluster.get(node.rebuildState(NodeId.of("n2")));
+
+        assertThat(store("n1").openCheckpoint()).isEmpty();
+    }
+
+    @Test
+    void recoveredClusterDoesNotUseTheCheckpointOfTheFormerOne() {
+        begin(ONCE, "10");
+        ids.forEach(cluster::stop);
+        try (Survivor survivor = cluster.survivor("n1")) {
+            survivor.beginNewCluster(VirtualCluster.endpoint("n1").address());
+        }
+
+        start("n1", ONCE, 2);
+
+        assertThat(store("n1").openCheckpoint()).isEmpty();
+    }
+
+    @Test
+    void commandsOlderThanTheActiveVersionComeFromAPeer() {
+        further = builder -> builder.checkpointTimeout(Duration.ZERO);
+        begin(ONCE, "10");
+        roll(ONCE, 2);
+
+        restart("n3", TWICE, 2);
+        join(TWICE, 2);
+
+        assertAllHave(10);
+        assertThat(balance("n4")).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void replayWithoutASourceIsNotSealed(int members) {
+        ids = IDS.subList(0, members);
+        var twice = new Version<>(Plain.class, each -> 2 * ((Plain.Deposit) each).amount());
+        begin(PLAIN, new Plain.Deposit(10));
+        ids.forEach(this::crash);
+        startAll(twice, 2);
+        assertAllHave(20);
+        restartAll(twice, 2);
+        assertAllHave(20);
+
+        restartAll(PLAIN, 3);
+
+        assertAllHave(10);
+    }
+}
