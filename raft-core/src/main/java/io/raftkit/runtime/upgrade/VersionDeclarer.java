@@ -11,11 +11,10 @@ import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.runtime.request.EarlyCommands;
 import io.raftkit.runtime.request.PendingProposals;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.session.ReplicatedState;
-import io.raftkit.runtime.snapshot.SnapshotSchedule;
+import io.raftkit.runtime.snapshot.SnapshotTaker;
 import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.Durability;
 import io.raftkit.runtime.version.Declaration;
@@ -56,9 +55,9 @@ public final class VersionDeclarer {
     private final ReplayGuard guard;
     private final PendingReads reads;
     private final PendingProposals proposals;
-    private final EarlyCommands earlyCommands;
+    private final ActivationWait activation;
     private final StateCommitter committer;
-    private final SnapshotSchedule schedule;
+    private final SnapshotTaker taker;
     private final Durability durability;
     private final Inbox inbox;
     private final Lifecycle lifecycle;
@@ -83,9 +82,9 @@ public final class VersionDeclarer {
             ReplayGuard guard,
             PendingReads reads,
             PendingProposals proposals,
-            EarlyCommands earlyCommands,
+            ActivationWait activation,
             StateCommitter committer,
-            SnapshotSchedule schedule,
+            SnapshotTaker taker,
             Durability durability,
             RecoveredLog log,
             Inbox inbox,
@@ -100,9 +99,9 @@ public final class VersionDeclarer {
         this.guard = guard;
         this.reads = reads;
         this.proposals = proposals;
-        this.earlyCommands = earlyCommands;
+        this.activation = activation;
         this.committer = committer;
-        this.schedule = schedule;
+        this.taker = taker;
         this.durability = durability;
         this.recoveredIndex = log.lastIndex();
         this.inbox = inbox;
@@ -112,22 +111,12 @@ public final class VersionDeclarer {
 
     /** Called before the first entry is applied, with the last configuration of the log. */
     public void start(Configuration latest) {
-        if (raisesVersionAlone(latest)) {
-            earlyCommands.delay();
-        }
+        activation.start(latest);
         applier.afterApplying(() -> {
             if (state.versionChanges() != seenChanges) {
                 advance();
             }
         });
-    }
-
-    private boolean raisesVersionAlone(Configuration configuration) {
-        return configuration.endpoints().size() == 1
-                && configuration.isVoter(settings.self())
-                && !settings.holdsVersion()
-                && settings.levels().features() >= Levels.SESSIONS
-                && rollout.isAheadOf(configuration);
     }
 
     private void advance() {
@@ -141,14 +130,16 @@ public final class VersionDeclarer {
             rollout.learn(declared);
         }
         if (rollout.hasCaughtUp()) {
-            shapes.requireCompatibleWith(declared.inForce());
-            if (!raisesVersionAlone(configuration)) {
-                earlyCommands.release();
-            }
+            rollout.requireCompatibleWith(declared);
         }
+        activation.update(configuration);
         boolean hasLevel = configuration.levels().features() >= Levels.SHAPES;
         boolean hasShapes = shapes.areKnown() || !declared.equals(Declarations.NONE);
-        if (isBusy || !(hasShapes || rollout.isAheadOf(configuration))) {
+        if (isBusy) {
+            return;
+        }
+        if (!hasShapes && !rollout.isAheadOf(configuration)) {
+            saveStateIfDue();
             return;
         }
         boolean holds = settings.holdsVersion() && rollout.isAheadOf(configuration);
@@ -165,12 +156,7 @@ public final class VersionDeclarer {
             if (hasLevel ? !isHeld : !holds) {
                 release(configuration);
             }
-            if (hasLevel
-                    && shapes.areKnown()
-                    && state.precedesVersionInForce()
-                    && state.objectionToSnapshot() == null) {
-                saveState();
-            }
+            saveStateIfDue();
         }
     }
 
@@ -211,11 +197,19 @@ public final class VersionDeclarer {
     }
 
     /** The next version may no longer have the fields or the behaviour that earlier commands need. */
-    private void saveState() {
+    private void saveStateIfDue() {
+        // A state machine on bytes may have an empty capture, unless its state has come from one.
+        boolean canCapture = shapes.areKnown() || state.restoredIndex() > 0;
+        if (!canCapture
+                || state.levels().features() < Levels.SHAPES
+                || !state.precedesVersionInForce()
+                || state.objectionToSnapshot() != null) {
+            return;
+        }
         if (durability.isStateOnDisk()) {
             state.savedInVersionInForce();
             committer.afterCommit(() -> {});
-        } else if (!guard.hasWaived() && !durability.keepsWholeLog() && schedule.isEverDue()) {
+        } else if (taker.replacesLog() && !guard.hasReplayedWithoutSource()) {
             long changes = state.versionChanges();
             snapshot(() -> {
                 if (changes == state.versionChanges()) {
