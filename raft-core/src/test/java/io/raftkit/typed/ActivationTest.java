@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,10 +104,16 @@ class ActivationTest extends DepositVersions {
         }
     }
 
-    private CompletableFuture<Bytes> proposeOnceLed(RaftNode node) {
-        while (node.status().leader() == null) {
+    /** Runs single tasks, because a whole activation fits into one step of {@code cluster.await}. */
+    private void stepUntil(BooleanSupplier condition) {
+        for (int tasks = 0; !condition.getAsBoolean(); tasks++) {
+            assertThat(tasks).as("tasks until the condition holds").isLessThan(10_000);
             cluster.loop.step();
         }
+    }
+
+    private CompletableFuture<Bytes> proposeOnceLed(RaftNode node) {
+        stepUntil(() -> node.status().leader() != null);
         return node.propose(DEPOSIT);
     }
 
@@ -135,9 +142,7 @@ class ActivationTest extends DepositVersions {
         long beforeDeclaration = leader.status().lastApplied();
 
         CompletableFuture<Bytes> atLast = proposeOnceLed(start("n3", PLAIN, 2));
-        while (leader.status().lastApplied() == beforeDeclaration) {
-            cluster.loop.step();
-        }
+        stepUntil(() -> leader.status().lastApplied() > beforeDeclaration);
         cluster.get(leader.propose(DEPOSIT));
         cluster.get(atLast);
 
