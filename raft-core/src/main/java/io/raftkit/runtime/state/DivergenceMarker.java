@@ -24,10 +24,11 @@ public record DivergenceMarker(Divergence divergence, long replacedAt, long copi
     /** The note of a store whose snapshots were moved to another one. */
     public static final Bytes MOVED = Bytes.utf8("moved to another store\n");
 
-    private static final Pattern NOTE = Pattern.compile(
-            "(?:outvoted|named) in entries (?<first>\\d+) to (?<last>\\d+) by (?<majority>.*)\n"
+    private static final Pattern NOTE =
+            Pattern.compile("(?:outvoted|named) in entries (?<first>\\d+) to (?<last>\\d+) by (?<majority>.*)\n"
                     + "(?:replaced at (?<replaced>\\d+)\n)?"
-                    + "(?<description>.*?)(?:\\. (?<evidence>.*?))?(?: \\[(?<verdict>\\w+), copied at (?<copied>\\d+)])?\n");
+                    + "(?<description>.*?)(?:\\. (?<evidence>.*?))?"
+                    + "(?: \\[(?<verdict>\\w+), copied at (?<copied>\\d+)])?\n");
 
     /** The marker that outvotes the state or snapshot up to {@code index}. A corrupt note counts as one. */
     public static Optional<DivergenceMarker> of(NodeId node, Bytes note, long index) {

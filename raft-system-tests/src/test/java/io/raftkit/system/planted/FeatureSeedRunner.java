@@ -1,14 +1,13 @@
 package io.raftkit.system.planted;
 
 import io.raftkit.system.swarm.Coverage;
-import io.raftkit.system.swarm.ExpectedFailure;
 import io.raftkit.system.swarm.Swarm;
 import java.util.function.LongConsumer;
 
-/** Runs a seed with its features, and with the classes of its own class loader. A known bug is no finding. */
+/** Runs a seed with its features, and with the classes of its own class loader.  */
 public final class FeatureSeedRunner implements LongConsumer {
     @Override
     public void accept(long seed) {
-        var unused = ExpectedFailure.tolerating(seed, Swarm.ofNodes(seed, new Coverage())::run);
+        var unused = Swarm.ofNodes(seed, new Coverage()).run();
     }
 }

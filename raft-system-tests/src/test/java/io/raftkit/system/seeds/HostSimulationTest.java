@@ -3,12 +3,10 @@ package io.raftkit.system.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.system.swarm.Coverage;
-import io.raftkit.system.swarm.ExpectedFailure;
 import io.raftkit.system.swarm.Swarm;
 import io.raftkit.testkit.simulation.HostSimulation;
 import io.raftkit.testkit.simulation.HostSimulationReport;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -38,14 +36,13 @@ class HostSimulationTest {
                 : LongStream.of(Swarm.seedsForAllFeatures(from, seeds));
         List<HostSimulationReport> reports = all.parallel()
                 .mapToObj(seed -> {
-                    Optional<HostSimulationReport> report = run(Long.getLong("raftkit.seed", seed), coverage);
+                    HostSimulationReport report = run(Long.getLong("raftkit.seed", seed), coverage);
                     long count = done.incrementAndGet();
                     if (count % 200 == 0) {
                         System.out.println(count + " of " + seeds + " seeds of hosts are clean");
                     }
                     return report;
                 })
-                .flatMap(Optional::stream)
                 .toList();
 
         assertThat(reports).allMatch(report -> report.acknowledged() > 0);
@@ -72,12 +69,12 @@ class HostSimulationTest {
         }
     }
 
-    private static Optional<HostSimulationReport> run(long seed, Coverage coverage) {
+    private static HostSimulationReport run(long seed, Coverage coverage) {
         HostSimulation simulation = Swarm.ofHosts(seed, coverage)
                 .replayedBy("mvn -pl raft-system-tests -am test"
                         + " -Dtest=HostSimulationTest#everyPropertyHoldsInEverySeed"
                         + " -Dsurefire.failIfNoSpecifiedTests=false -Draftkit.seed=" + seed);
-        return ExpectedFailure.tolerating(seed, simulation::run);
+        return simulation.run();
     }
 
     @Test
@@ -85,6 +82,6 @@ class HostSimulationTest {
     void theSameSeedGivesTheSameRun() {
         assertThat(HostSimulation.of(1000).groups(3).run())
                 .isEqualTo(HostSimulation.of(1000).groups(3).run());
-        assertThat(run(1002, new Coverage())).isPresent().isEqualTo(run(1002, new Coverage()));
+        assertThat(run(1002, new Coverage())).isEqualTo(run(1002, new Coverage()));
     }
 }

@@ -3,14 +3,12 @@ package io.raftkit.system.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.system.swarm.Coverage;
-import io.raftkit.system.swarm.ExpectedFailure;
 import io.raftkit.system.swarm.Swarm;
 import io.raftkit.testkit.simulation.Simulation;
 import io.raftkit.testkit.simulation.SimulationReport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -103,11 +101,11 @@ class SimulationTest {
                 .isNotEqualTo(Simulation.of(2).run().traceHash());
     }
 
-    /** Runs a seed with its features. Only an unexpected failure is worth the time of the minimiser. */
-    static Optional<SimulationReport> run(long seed, Coverage coverage) {
+    /** Runs a seed with its features. Only a failure is worth the time of the minimiser. */
+    static SimulationReport run(long seed, Coverage coverage) {
         Simulation simulation = Swarm.ofNodes(seed, coverage).replayedBy(kept -> replay(seed, kept));
         try {
-            return ExpectedFailure.tolerating(seed, simulation::run);
+            return simulation.run();
         } catch (AssertionError unexpected) {
             var unused = simulation.report(PAGES, System.out::println).run();
             throw new AssertionError("seed " + seed + " has failed, but its replay has not", unexpected);
@@ -117,13 +115,13 @@ class SimulationTest {
     private static List<SimulationReport> runAll(long[] seeds, Coverage coverage) throws InterruptedException {
         ExecutorService threads = Executors.newFixedThreadPool(2);
         try {
-            List<Future<Optional<SimulationReport>>> runs = new ArrayList<>();
+            List<Future<SimulationReport>> runs = new ArrayList<>();
             for (long seed : seeds) {
                 runs.add(threads.submit(() -> run(seed, coverage)));
             }
             List<SimulationReport> reports = new ArrayList<>();
             for (int i = 0; i < seeds.length; i++) {
-                outcome(seeds[i], runs.get(i)).ifPresent(reports::add);
+                reports.add(outcome(seeds[i], runs.get(i)));
             }
             return reports;
         } finally {

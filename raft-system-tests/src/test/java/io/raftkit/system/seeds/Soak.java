@@ -1,6 +1,7 @@
 package io.raftkit.system.seeds;
 
 import io.raftkit.system.swarm.Coverage;
+import io.raftkit.testkit.simulation.SimulationReport;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Locale;
@@ -59,9 +60,8 @@ class Soak {
         while (!over && System.nanoTime() < end) {
             try {
                 long seed = next.getAndIncrement();
-                SimulationTest.run(seed, new Coverage())
-                        .ifPresent(report ->
-                                simulatedNanos.addAndGet(report.simulated().toNanos()));
+                SimulationReport report = SimulationTest.run(seed, new Coverage());
+                simulatedNanos.addAndGet(report.simulated().toNanos());
                 done.incrementAndGet();
             } catch (RuntimeException | Error failure) {
                 over = true;

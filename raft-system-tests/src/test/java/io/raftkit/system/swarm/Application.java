@@ -20,10 +20,28 @@ final class Application {
 
     static final long USUAL_APPLY_NANOS = 10_000;
 
+    /** Each release adds a fee. A command that gets it before the version is active makes the state wrong. */
+    enum Logic {
+        GUARDED,
+        /** Also deletes the guard of the release before. */
+        DELETES_OLD_GUARD,
+        UNGUARDED,
+        /** Unguarded, and with the version number of the release before. */
+        UNNUMBERED
+    }
+
     private final Map<NodeId, Integer> installed = new HashMap<>();
 
     Release<?, ?> first = Release.UNTYPED;
     Release<?, ?> second = Release.UNTYPED;
+    Release<?, ?> third = Release.UNTYPED;
+
+    /** The number of the last release whose rollout has begun or is planned. */
+    int latest = 1;
+
+    /** How that release changes the logic. All earlier ones have guarded their changes. */
+    Logic logic = Logic.GUARDED;
+
     boolean isDeclared;
     boolean isOnDisk;
 
@@ -49,15 +67,32 @@ final class Application {
 
     /** The application version with which a machine starts next. */
     int versionOn(NodeId machine) {
+        return releaseOn(machine) - (logicOn(machine) == Logic.UNNUMBERED ? 1 : 0);
+    }
+
+    int releaseOn(NodeId machine) {
         return installed.getOrDefault(machine, 1);
     }
 
-    void install(NodeId machine, int version) {
-        installed.put(machine, version);
+    private Logic logicOn(NodeId machine) {
+        return releaseOn(machine) == latest ? logic : Logic.GUARDED;
+    }
+
+    /** The build on a machine gives the commands of earlier versions than this another effect than they have had. */
+    int oldestCorrectVersion(NodeId machine) {
+        return switch (logicOn(machine)) {
+            case GUARDED -> 0;
+            case DELETES_OLD_GUARD -> latest - 1;
+            case UNGUARDED, UNNUMBERED -> latest;
+        };
+    }
+
+    void install(NodeId machine, int release) {
+        installed.put(machine, release);
     }
 
     StateMachine newMachine(NodeId machine, Ledger ledger, Path directory) {
-        Release<?, ?> release = versionOn(machine) == 1 ? first : second;
+        Release<?, ?> release = List.of(first, second, third).get(releaseOn(machine) - 1);
         return newMachine(release, ledger, directory);
     }
 

@@ -23,6 +23,7 @@ final class ApplicationUpgrades extends Feature {
 
     @Override
     void begin() {
+        application.latest = 2;
         if (swarm.has(FeatureKind.SCHEMAS)) {
             application.second = Draw.one(
                     random, Release.FIRST, Release.ADDS_FIELDS, Release.REMOVES_COMMAND, Release.REMOVES_FEATURE);
@@ -90,11 +91,7 @@ final class ApplicationUpgrades extends Feature {
         isInHealthyCluster = false;
         if (!swarm.has(FeatureKind.HELD_VERSIONS)) {
             for (Group group : swarm.world().groups()) {
-                swarm.await(
-                        group,
-                        Operator.NO_DEAD_END,
-                        "version 2 does not become active",
-                        () -> group.levels().application() == 2);
+                swarm.operator.awaitActivation(group);
             }
             swarm.coverage.add(FeatureKind.UPGRADES);
         }

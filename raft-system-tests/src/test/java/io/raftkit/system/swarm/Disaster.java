@@ -45,7 +45,7 @@ final class Disaster implements AutoCloseable {
                 "-Draftkit.seed=" + swarm.seed,
                 swarm.newRandom());
         this.world = new ClusterWorld(cluster);
-        cluster.nodes().forEach(node -> swarm.application.install(node.id(), swarm.has(FeatureKind.UPGRADES) ? 2 : 1));
+        cluster.nodes().forEach(node -> swarm.application.install(node.id(), swarm.application.latest));
         swarm.enter(world);
         swarm.operator.watch();
     }

@@ -48,6 +48,10 @@ final class Divergence extends Feature {
 
     @Override
     void check() {
+        requireEqualStates(swarm);
+    }
+
+    static void requireEqualStates(Swarm swarm) {
         for (Group group : swarm.world().groups()) {
             for (int runs = 0;
                     swarm.members(group).stream()

@@ -45,6 +45,8 @@ final class DivergenceRepair {
                     Operator.NO_FALSE_ALARM,
                     () -> "all states are equal, but " + replica + (isOutvoted ? " is outvoted: " : " reports ")
                             + node.risks());
+        } else if (swarm.operator.versions.addMissingGuards()) {
+            swarm.operator.call();
         } else if (age >= ROUNDS_UNTIL_COMPARED) {
             decideByData(replica, node);
         } else if (isOutvoted && !hasSpreadUnnoticed(replica, node)) {

@@ -23,6 +23,8 @@ public enum FeatureKind {
     UPGRADES(ApplicationUpgrades::new, 2),
     HELD_VERSIONS(HeldVersions::new, 3, UPGRADES),
     ROLLBACKS(Rollbacks::new, 2, UPGRADES),
+    UNGUARDED_CHANGES(UnguardedChanges::new, 4, UPGRADES),
+    THIRD_RELEASE(ThirdRelease::new, 2, UPGRADES),
     REBUILDS(Rebuilds::new, 3),
     CORRUPT_SNAPSHOTS(CorruptSnapshots::new, 3),
     CORRUPT_STATES(CorruptStates::new, 2, STATE_ON_DISK),

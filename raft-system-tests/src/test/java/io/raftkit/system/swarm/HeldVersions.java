@@ -56,10 +56,8 @@ final class HeldVersions extends Feature {
     void check() {
         swarm.pass(3);
         for (Group group : swarm.world().groups()) {
-            swarm.await(group, Operator.NO_DEAD_END, "version 2 cannot be confirmed", () -> {
-                group.leader().ifPresent(leader -> confirm(group, leader));
-                return group.levels().application() == 2;
-            });
+            requireHeld(group);
+            swarm.operator.awaitActivation(group);
         }
     }
 }

@@ -24,6 +24,7 @@ final class Ledger {
     private final GroupId group;
     private final NodeId machine;
     private final int version;
+    private final int oldestCorrectVersion;
     private final String wording;
     private @Nullable Replica replica;
 
@@ -33,6 +34,7 @@ final class Ledger {
         this.group = group;
         this.machine = machine;
         this.version = application.versionOn(machine);
+        this.oldestCorrectVersion = application.oldestCorrectVersion(machine);
         this.wording = application.wording.apply(machine);
     }
 
@@ -47,7 +49,7 @@ final class Ledger {
     Books apply(ApplyContext context, Release.Command command, Books before) {
         swarm.time().work(application.applyNanos);
         application.onApply.forEach(Runnable::run);
-        int fee = version >= 2 && context.applicationVersion() >= 2 ? 1 : 0;
+        int fee = Math.max(0, Math.min(version, context.applicationVersion()) - 1);
         long hash = 31 * before.hash() + command.text().hashCode() + command.bonus() + fee + context.index();
         long dueAt = before.dueAt();
         if (command.text().equals(SET_TIMER)) {
@@ -57,7 +59,8 @@ final class Ledger {
             context.publish(Bytes.utf8(TIMER));
             swarm.coverage.add(FeatureKind.TIMERS);
         }
-        long error = before.error() + (replica().failsNextCommand ? 1 : 0);
+        long error =
+                replica().failsNextCommand || context.applicationVersion() < oldestCorrectVersion ? 1 : before.error();
         replica().failsNextCommand = false;
         Books after = new Books(hash, error, dueAt, command.text());
         swarm.historyOf(replica().group).applied(replica(), context.index(), before, after);

@@ -98,6 +98,17 @@ final class Operator {
         acts = false;
     }
 
+    /** Follows the advice until the latest release is active in a group, and confirms that release if it is held. */
+    void awaitActivation(Group group) {
+        int latest = swarm.application.latest;
+        acts = true;
+        swarm.await(group, NO_DEAD_END, "version " + latest + " does not become active", () -> {
+            group.leader().ifPresent(leader -> versions.confirm(group, leader));
+            return group.levels().application() == latest;
+        });
+        acts = false;
+    }
+
     private boolean isHealthy(Group group) {
         List<Replica> members = swarm.members(group);
         return group.leader().isPresent()
@@ -220,7 +231,7 @@ final class Operator {
     private void follow(Risk.Kind risk, Replica replica, RaftNode node, int age) {
         switch (risk) {
             case SNAPSHOTS_FAIL -> {
-                if (node.risks().toString().contains("resume when version 2")) {
+                if (node.risks().toString().contains("resume when version")) {
                     versions.continueRollout(replica.group);
                 }
                 var unused = node.snapshot();
@@ -296,8 +307,8 @@ final class Operator {
         if (VersionRepair.asksForUpgrade(failure)) {
             versions.upgrade(replica.id());
         } else if (VersionRepair.asksForRollback(failure)) {
-            if (replica.group.levels().application() < 2) {
-                versions.install(replica.id(), 1);
+            if (replica.group.levels().application() < swarm.application.latest) {
+                versions.install(replica.id(), swarm.application.latest - 1);
             }
         } else if (replica.isCorrupt() && !hasIntactPeer(replica)) {
             restoreFiles(replica);

@@ -34,6 +34,9 @@ final class Replica {
     /** The note of its snapshot store. */
     Bytes note = Bytes.EMPTY;
 
+    /** The checkpoint in its snapshot store; empty if there is none. */
+    Bytes checkpoint = Bytes.EMPTY;
+
     final Corruption ofSnapshot = new Corruption("a snapshot");
     final Corruption ofState = new Corruption("the state");
 

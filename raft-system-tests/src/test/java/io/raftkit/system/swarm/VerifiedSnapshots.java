@@ -4,18 +4,21 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
+import io.raftkit.spi.CheckpointStore;
 import io.raftkit.spi.NoSpaceException;
 import io.raftkit.spi.SnapshotStore;
+import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Verifiable;
 import io.raftkit.spi.Verifier;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives the simulated snapshot store what the store in files also has: a note, and a {@link Verifier}. */
-record VerifiedSnapshots(SnapshotStore store, Replica replica) implements SnapshotStore, Verifiable {
+/** Gives the simulated snapshot store what the store in files also has: a note, a checkpoint and a {@link Verifier}. */
+record VerifiedSnapshots(SnapshotStore store, Replica replica) implements SnapshotStore, CheckpointStore, Verifiable {
     VerifiedSnapshots {
         replica.ofSnapshot.opened(false);
     }
@@ -36,6 +39,26 @@ record VerifiedSnapshots(SnapshotStore store, Replica replica) implements Snapsh
             throw new NoSpaceException("no space for the note");
         }
         replica.note = note;
+    }
+
+    @Override
+    public void saveCheckpoint(StateMachine.Capture content) throws IOException {
+        if (replica.machine.faults().isFull()) {
+            throw new NoSpaceException("no space for the checkpoint");
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        content.writeTo(bytes);
+        replica.checkpoint = Bytes.wrap(bytes.toByteArray());
+    }
+
+    @Override
+    public Optional<InputStream> openCheckpoint() {
+        return replica.checkpoint.isEmpty() ? Optional.empty() : Optional.of(replica.checkpoint.asInputStream());
+    }
+
+    @Override
+    public void deleteCheckpoint() {
+        replica.checkpoint = Bytes.EMPTY;
     }
 
     private boolean isListed(Snapshot snapshot) {

@@ -6,6 +6,7 @@ import io.raftkit.model.NodeId;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** What the {@link Operator} does when a node asks for another version, or for the end of a rollout. */
 final class VersionRepair {
@@ -23,14 +24,15 @@ final class VersionRepair {
 
     /** Whether a node has stopped at a command that only version 1 reads. */
     static boolean asksForRollback(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains("a version that still reads it");
+        return Stream.of("a version that still reads it", "start the previous version")
+                .anyMatch(String.valueOf(failure.getMessage())::contains);
     }
 
     /** Upgrades one more member, or confirms the version once all have it. */
     void continueRollout(Group group) {
         group.members().stream()
                 .map(Member::id)
-                .filter(member -> swarm.application.versionOn(member) == 1)
+                .filter(member -> swarm.application.releaseOn(member) < swarm.application.latest)
                 .findFirst()
                 .ifPresentOrElse(this::upgrade, () -> group.leader().ifPresent(leader -> confirm(group, leader)));
     }
@@ -45,11 +47,11 @@ final class VersionRepair {
                 .map(node -> node.readIndex().handle((index, failure) -> node).thenCompose(RaftNode::snapshot))
                 .toArray(CompletableFuture<?>[]::new);
         var unused = CompletableFuture.allOf(snapshots)
-                .whenComplete((done, failure) -> swarm.later(0, () -> install(machine, 2)));
+                .whenComplete((done, failure) -> swarm.later(0, () -> install(machine, swarm.application.latest)));
     }
 
     void install(NodeId machine, int version) {
-        if (swarm.application.versionOn(machine) != version) {
+        if (swarm.application.releaseOn(machine) != version) {
             swarm.world().note("the operator installs version " + version + " on " + machine);
             swarm.application.install(machine, version);
             swarm.world().stop(machine);
@@ -57,10 +59,25 @@ final class VersionRepair {
         }
     }
 
+    /** Deploys a build with all guards where the latest release runs. Returns false if that release has them already. */
+    boolean addMissingGuards() {
+        Application application = swarm.application;
+        if (application.logic == Application.Logic.GUARDED) {
+            return false;
+        }
+        swarm.world().note("the operator deploys release " + application.latest + " with its guards");
+        application.logic = Application.Logic.GUARDED;
+        swarm.world().machines().all().stream()
+                .filter(machine -> application.releaseOn(machine.id()) == application.latest)
+                .forEach(swarm::restart);
+        return true;
+    }
+
     void confirm(Group group, RaftNode node) {
         confirmed.add(group);
         if (swarm.has(FeatureKind.HELD_VERSIONS)) {
-            var unused = node.confirmVersion(2).thenRun(() -> swarm.coverage.add(FeatureKind.HELD_VERSIONS));
+            var unused = node.confirmVersion(swarm.application.latest)
+                    .thenRun(() -> swarm.coverage.add(FeatureKind.HELD_VERSIONS));
         }
     }
 
