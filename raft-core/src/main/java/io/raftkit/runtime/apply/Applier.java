@@ -222,8 +222,9 @@ public final class Applier {
         hasher.applied();
         long bytes = LogEntry.sizeBytes(entries);
         committer.applied(lastApplied, bytes); // first: a snapshot may commit the state
-        if (guard.countsForSnapshot(entries.get(0).index())) {
-            snapshotTaker.applied(entries, bytes, applyNanos, this::metadata);
+        List<LogEntry> counted = guard.countedForSnapshot(entries);
+        if (!counted.isEmpty()) {
+            snapshotTaker.applied(counted, bytes, applyNanos, this::metadata);
         }
         afterApplying.run();
         if (lastApplied < commitIndex) {

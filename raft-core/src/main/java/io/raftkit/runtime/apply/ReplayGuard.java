@@ -106,8 +106,9 @@ public final class ReplayGuard {
     }
 
     /** Such a replay must not make a snapshot due. */
-    boolean countsForSnapshot(long index) {
-        return index > replayedIndex;
+    List<LogEntry> countedForSnapshot(List<LogEntry> applied) {
+        long replayed = replayedIndex + 1 - applied.get(0).index();
+        return replayed <= 0 ? applied : applied.subList((int) Math.min(replayed, applied.size()), applied.size());
     }
 
     /** Members that restart together must not seal each other's replay by asking for a snapshot. From any thread. */

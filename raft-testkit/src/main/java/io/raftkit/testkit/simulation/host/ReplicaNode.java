@@ -109,6 +109,12 @@ final class ReplicaNode implements NodeListener {
                 if (failsNextCommand) {
                     throw new InjectedFailure();
                 }
+                if (raft != null
+                        && applied.context().applicationVersion()
+                                < raft.supportedLevels().application()) {
+                    excusedIndex =
+                            Math.max(excusedIndex, applied.context().index()); // such a replay makes no snapshot due
+                }
                 group().observers().applied(replica().view(), applied);
             }
 
