@@ -35,6 +35,7 @@ import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.timer.LeaderTimers;
 import io.raftkit.runtime.upgrade.VersionCheck;
+import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver.Stage;
 import jakarta.inject.Inject;
@@ -77,6 +78,7 @@ final class RaftLoop implements Effect.Visitor {
     private final Measurements measurements;
     private final EventReporter reporter;
     private final VersionCheck versionCheck;
+    private final Rollout rollout;
     private final QuietTime quiet;
     private final GroupWatch watch;
     private final EventLoop raft;
@@ -122,6 +124,7 @@ final class RaftLoop implements Effect.Visitor {
             Measurements measurements,
             EventReporter reporter,
             VersionCheck versionCheck,
+            Rollout rollout,
             QuietTime quiet,
             Hosting hosting,
             NodeLoops loops) {
@@ -150,6 +153,7 @@ final class RaftLoop implements Effect.Visitor {
         this.measurements = measurements;
         this.reporter = reporter;
         this.versionCheck = versionCheck;
+        this.rollout = rollout;
         this.quiet = quiet;
         this.watch = hosting.watch();
         this.raft = loops.raft();
@@ -175,7 +179,7 @@ final class RaftLoop implements Effect.Visitor {
         if (quiet.isQuiet()) {
             gauges.unchangedUntil(raft.nanoTime(), status.lastIndex());
         }
-        core.blockVersion(!condition.now().canReadLinearizably());
+        core.blockVersion(rollout.blocksActivation(status.configuration()));
         for (Input input : inbox.take()) {
             if (input instanceof Input.SnapshotReceived snapshot && snapshotInstaller.postpones(snapshot)) {
                 continue;

@@ -176,13 +176,14 @@ public final class ReplayGuard {
             return null;
         }
         // A state on disk replays little, and may be far too large to fetch.
-        boolean isExempt = isNewMember() ? !usesSnapshots : !taker.replacesLog();
-        if (isExempt || rollout.hasCaughtUp() || hasFetched()) {
+        boolean isExempt = rollout.isJoining() ? !usesSnapshots : !taker.replacesLog();
+        boolean isOld =
+                precedesActiveVersion(levels); // also after a snapshot that the source took before the activation
+        if (isExempt || rollout.hasCaughtUp() || (hasFetched() && !isOld)) {
             return null;
         }
-        boolean isOld = precedesActiveVersion(levels);
         if (isOld || wasAppliedByEarlierVersion(entry, levels)) {
-            if ((isOld || loss != null) && hasSources() && fetchedFor == 0) {
+            if ((isOld || loss != null) && hasSources() && (fetchedFor == 0 || hasFetched())) {
                 String reason = "version " + levels.application() + " has applied it";
                 return preceding > 0 ? new Apply(preceding) : fetch(entry, reason, false);
             }

@@ -128,6 +128,17 @@ public final class Rollout {
         isReleased = true;
     }
 
+    /**
+     * Whether the core must not report this node's version: its declared state is proven wrong, or the version is held. A
+     * first member reports its version without a {@link #release}, but its cluster may begin with a lower one.
+     */
+    public boolean blocksActivation(Configuration configuration) {
+        return !condition.now().canReadLinearizably()
+                || (settings.holdsVersion()
+                        && !isReleased
+                        && configuration.levels().application() > 0);
+    }
+
     public boolean isReleased() {
         return isReleased;
     }

@@ -6,6 +6,7 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
 import io.raftkit.testkit.simulation.cluster.SimulatedNode;
 import io.raftkit.testkit.simulation.cluster.SimulationFailure;
@@ -48,6 +49,11 @@ final class ClusterWorld implements World, Group, Observer {
     @Override
     public Machines machines() {
         return cluster;
+    }
+
+    @Override
+    public RaftConfig config() {
+        return cluster.settings().config();
     }
 
     @Override

@@ -284,7 +284,6 @@ final class Operator {
     private void repairDamage(Replica replica, int age) {
         if (age >= ROUNDS_TO_REPAIR && replica.isCorrupt() && !hasIntactPeer(replica)) {
             restoreFiles(replica);
-            swarm.restart(replica.machine);
         }
         replica.ofSnapshot.removeFilesSetAside();
         replica.ofState.removeFilesSetAside();
@@ -323,5 +322,6 @@ final class Operator {
         swarm.world().note("no other member can replace the corrupt files of " + replica + ", so the simulation does");
         replica.ofSnapshot.replaced();
         replica.ofState.replaced();
+        swarm.restart(replica.machine);
     }
 }

@@ -47,7 +47,9 @@ final class ThirdRelease extends Feature {
         snapshotAll();
         swarm.commit(group, 3);
         swarm.operator.makeHealthy();
+        boolean savesState = application.isOnDisk || swarm.world().config().snapshotEntries() < Long.MAX_VALUE;
         boolean rulesApply = isCorrect(group)
+                && savesState
                 && group.levels().features() >= Levels.SHAPES
                 && !swarm.has(FeatureKind.VARYING_RESULTS);
 

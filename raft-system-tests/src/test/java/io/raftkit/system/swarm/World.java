@@ -2,6 +2,7 @@ package io.raftkit.system.swarm;
 
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.simulation.environment.Machines;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -9,6 +10,9 @@ import java.util.function.BooleanSupplier;
 /** A simulated cluster of standalone nodes, or a deployment of hosts, as features see it. */
 public interface World {
     Machines machines();
+
+    /** The settings of all nodes. */
+    RaftConfig config();
 
     /** The groups that exist. A standalone cluster is one group. */
     List<Group> groups();

@@ -5,6 +5,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
 import io.raftkit.system.swarm.Group;
 import io.raftkit.system.swarm.World;
 import io.raftkit.testkit.simulation.cluster.SimulationFailure;
@@ -32,6 +33,11 @@ public final class HostWorld implements World {
     @Override
     public Machines machines() {
         return machines;
+    }
+
+    @Override
+    public RaftConfig config() {
+        return deployment.settings().config();
     }
 
     @Override
