@@ -1,6 +1,5 @@
 package io.raftkit.snapshot;
 
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.raftkit.model.Bytes;
@@ -19,7 +18,6 @@ import io.raftkit.spi.Verifier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -29,10 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,8 +63,7 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
     private final boolean isOfReplica;
     private final DirectoryClaim claim;
 
-    /** Open writers and streams. */
-    private final Set<AutoCloseable> inUse = ConcurrentHashMap.newKeySet();
+    private final OpenFiles inUse = new OpenFiles();
 
     private final DamagedSnapshots damaged;
 
@@ -187,7 +180,7 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
     @Override
     public synchronized Partial receive(Snapshot announced) throws IOException {
         prepare();
-        for (AutoCloseable each : List.copyOf(inUse)) {
+        for (AutoCloseable each : inUse.all()) {
             if (each instanceof PartialSnapshotFile earlier) {
                 earlier.close();
             }
@@ -333,23 +326,13 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
      */
     @Override
     public synchronized void close() {
-        closeAll(List.copyOf(inUse));
+        inUse.closeAll();
         claim.release();
-    }
-
-    private static void closeAll(List<AutoCloseable> opened) {
-        for (AutoCloseable each : opened) {
-            try {
-                each.close();
-            } catch (Exception e) {
-                LOG.warn("Closing {} failed", each, e);
-            }
-        }
     }
 
     private void prepare() throws IOException {
         files.prepare();
-        files.deleteTemporary(temporaryInUse());
+        files.deleteTemporary(inUse.temporary());
         if (!isSynced) {
             files.syncAgain();
             isSynced = true;
@@ -382,19 +365,13 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
         }
     }
 
-    private Set<Path> temporaryInUse() {
-        return inUse.stream()
-                .flatMap(each -> each instanceof SnapshotFileWriter writer ? Stream.of(writer.path()) : Stream.empty())
-                .collect(Collectors.toSet());
-    }
-
     private synchronized void publish(Path temporary, Snapshot snapshot) throws IOException {
         Path file = files.of(snapshot.lastIncluded());
         claim.renew();
         List<Path> keptAside = damaged.keepAllAside();
         boolean wasSynced = isSynced;
         isSynced = false;
-        rename(temporary, file);
+        inUse.rename(temporary, file);
         damaged.remove(file);
         inspected.remove(file);
         files.sync();
@@ -403,23 +380,6 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
         keptAside.stream().filter(damaged::contains).forEach(this::delete);
         deleteOlder();
         deleteUnusedLinks();
-    }
-
-    /** Windows does not replace a file that is open. Its streams then fail, as for a snapshot that was deleted. */
-    private void rename(Path temporary, Path file) throws IOException {
-        try {
-            Files.move(temporary, file, ATOMIC_MOVE);
-        } catch (FileSystemException e) {
-            List<AutoCloseable> streams = inUse.stream()
-                    .filter(each ->
-                            each instanceof StateInput input && input.file().equals(file))
-                    .toList();
-            if (streams.isEmpty()) {
-                throw e;
-            }
-            closeAll(streams);
-            Files.move(temporary, file, ATOMIC_MOVE);
-        }
     }
 
     /**
@@ -475,7 +435,7 @@ public final class FileSnapshotStore implements SnapshotStore, CheckpointStore, 
     }
 
     private boolean isUsed(Path linked, Path file) throws IOException {
-        if (inUse.stream().anyMatch(each -> each instanceof LinkedFiles.User user && user.uses(linked))) {
+        if (inUse.all().stream().anyMatch(each -> each instanceof LinkedFiles.User user && user.uses(linked))) {
             return true;
         }
         if (Files.notExists(file)) {

@@ -244,7 +244,8 @@ public final class ReplayGuard {
         if (replayedIndex == 0) {
             LOG.warn(
                     "{} replays commands of version {} with version {}, from entry {} on: it has no checkpoint or"
-                            + " snapshot of them. Changed logic changes their effect. If the state is right, take a snapshot;"
+                            + " snapshot of them. Changed logic changes their effect."
+                            + " If the state is right, take a snapshot;"
                             + " otherwise stop all such nodes, and guard the change with context.applicationVersion()",
                     settings,
                     levels.application(),

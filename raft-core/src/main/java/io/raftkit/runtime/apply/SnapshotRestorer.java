@@ -165,7 +165,8 @@ final class SnapshotRestorer {
                             settings
                                     + ": the state machine threw an exception at entry " + entry.id() + ": "
                                     + e.getMessage()
-                                    + ". The previous version still runs. To drop its commands, take a snapshot with it",
+                                    + ". The previous version still runs."
+                                    + " To drop its commands, take a snapshot with it",
                             e));
                 }
             }

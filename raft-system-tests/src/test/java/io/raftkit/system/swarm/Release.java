@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * The types of one release of the simulated application. Each later release changes the first as COMMANDS.md describes.
+ * The types of one release of the simulated application. Each later release changes the first as VERSIONS.md describes.
  *
  * @param post creates the command that all releases have
  */
