@@ -92,8 +92,11 @@ final class Application {
     }
 
     StateMachine newMachine(NodeId machine, Ledger ledger, Path directory) {
-        Release<?, ?> release = List.of(first, second, third).get(releaseOn(machine) - 1);
-        return newMachine(release, ledger, directory);
+        return newMachine(typesOn(machine), ledger, directory);
+    }
+
+    Release<?, ?> typesOn(NodeId machine) {
+        return List.of(first, second, third).get(releaseOn(machine) - 1);
     }
 
     private <C extends Release.Command, S extends Release.State<S>> StateMachine newMachine(

@@ -11,14 +11,21 @@ final class DivergenceRepair {
 
     private final Swarm swarm;
 
+    /** When faults or incomparable states have last kept an alarm from ending. */
+    private long undecidableAt;
+
     DivergenceRepair(Swarm swarm) {
         this.swarm = swarm;
     }
 
     /** Whether an alarm may stay, because results vary and the product cannot see that the states are equal. */
     boolean cannotBeDecided(Group group) {
+        long schemas = swarm.members(group).stream()
+                .map(member -> swarm.application.typesOn(member.id()).initial())
+                .distinct()
+                .count();
         boolean areComparable = !swarm.application.isOnDisk
-                && (swarm.application.isDeclared || !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES));
+                && (swarm.application.isDeclared ? schemas == 1 : !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES));
         return swarm.has(FeatureKind.VARYING_RESULTS)
                 && !areComparable
                 && swarm.members(group).stream()
@@ -35,16 +42,16 @@ final class DivergenceRepair {
         }
         boolean isOutvoted = node.health().reason().contains("is outvoted");
         if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
-            long roundsSinceFaults = (swarm.time().now() - swarm.faultNanos()) / swarm.timeout();
-            boolean isTolerable = !isOutvoted
-                    && (swarm.hasFaults()
-                            || Math.min(age, roundsSinceFaults) < ROUNDS_UNTIL_COMPARED
-                            || cannotBeDecided(replica.group));
+            if (swarm.hasFaults() || cannotBeDecided(replica.group)) {
+                undecidableAt = swarm.time().now();
+            }
+            long decidableRounds = (swarm.time().now() - undecidableAt) / swarm.timeout();
+            boolean isTolerable = !isOutvoted && Math.min(age, decidableRounds) < ROUNDS_UNTIL_COMPARED;
             replica.group.expect(
                     isTolerable,
                     Operator.NO_FALSE_ALARM,
                     () -> "all states are equal, but " + replica + (isOutvoted ? " is outvoted: " : " reports ")
-                            + node.risks());
+                            + node.risks() + swarm.operator.describe(replica.group));
         } else if (swarm.operator.versions.addMissingGuards()) {
             swarm.operator.call();
         } else if (age >= ROUNDS_UNTIL_COMPARED) {
