@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -116,7 +117,7 @@ class ComparedStatesTest {
                 id,
                 node -> settings.apply(
                         node.members(IDS.stream().map(VirtualCluster::endpoint).toList())
-                                .stateMachine(sums.get(id))));
+                                .stateMachine(sumOf(id))));
     }
 
     private void startAll(BiFunction<String, RaftNodeBuilder, RaftNodeBuilder> settings) {
@@ -143,6 +144,10 @@ class ComparedStatesTest {
         return reporting;
     }
 
+    private Sum sumOf(String id) {
+        return Objects.requireNonNull(sums.get(id));
+    }
+
     private NodeHealth health(String id) {
         return cluster.node(id).health();
     }
@@ -151,10 +156,10 @@ class ComparedStatesTest {
     @ValueSource(ints = {0, 1, 10})
     void equalStatesRaiseNoAlarmAndAreHashedWithABackoff(int load) {
         startAll((id, node) -> node);
-        sums.get("n1").word = "balanse ";
+        sumOf("n1").word = "balanse ";
 
         assertThat(run(60, load)).isEmpty();
-        assertThat(sums.get("n3").captured).isBetween(1, 10);
+        assertThat(sumOf("n3").captured).isBetween(1, 10);
     }
 
     @Test
@@ -163,7 +168,7 @@ class ComparedStatesTest {
         sums.forEach((id, sum) -> sum.word = id);
         assertThat(run(10, 2)).isEmpty();
 
-        sums.get("n3").sum += 1_000_000;
+        sumOf("n3").sum += 1_000_000;
         run(30, 2);
 
         assertThat(IDS).filteredOn(id -> !health(id).isReady()).containsExactly("n3");
@@ -173,7 +178,7 @@ class ComparedStatesTest {
     @ValueSource(ints = {0, 1, 30})
     void aWrongStateIsOutvotedWithItsEvidence(int load) {
         startAll((id, node) -> node);
-        sums.get("n1").sum = 1_000_000;
+        sumOf("n1").sum = 1_000_000;
 
         run(6, load);
 
@@ -188,7 +193,7 @@ class ComparedStatesTest {
     void capturesThatProveNothingLeaveTheMinorityReadyUntilAllAreAccepted(Captures kind) {
         captures = kind;
         startAll((id, node) -> node);
-        sums.get("n1").word = "balanse ";
+        sumOf("n1").word = "balanse ";
 
         assertThat(run(12, 1)).contains("n1");
         assertThat(IDS).allMatch(id -> health(id).isReady());
@@ -196,7 +201,7 @@ class ComparedStatesTest {
         assertThatThrownBy(() -> cluster.get(cluster.node("n1").administration().backup()))
                 .hasMessageContainingAll("at another server", "'raftkit member accept --all'");
 
-        sums.get("n1").word = "balance ";
+        sumOf("n1").word = "balance ";
         IDS.forEach(id -> cluster.get(cluster.node(id).acceptState()));
         cluster.pass(STEP);
         assertThat(run(5, 5)).isEmpty();
@@ -206,7 +211,7 @@ class ComparedStatesTest {
     void anUndecidedMinorityGivesItsSnapshotIfNoOtherMemberDoes() {
         captures = Captures.REORDERED;
         startAll((id, node) -> node);
-        sums.get("n1").word = "balanse ";
+        sumOf("n1").word = "balanse ";
         assertThat(run(5, 0)).contains("n1");
 
         CompletableFuture<Long> rebuilt = cluster.node("n3").rebuildState(NodeId.of("n1"));
@@ -223,7 +228,7 @@ class ComparedStatesTest {
                 && response.firstIndex() == 3
                 && response.lastIndex() == 0;
         startAll((id, node) -> (isSet ? node.outvoteReplicas(true) : node).transport(cluster.losing(id, isHash)));
-        sums.get("n3").sum = 1_000;
+        sumOf("n3").sum = 1_000;
 
         assertThat(run(10, 0)).containsExactly("n1", "n3");
         assertThat(health("n3").isReady()).isEqualTo(!isSet);

@@ -31,6 +31,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes whose state machine keeps its state on disk, in virtual time. */
 class StateOnDiskTest {
@@ -159,19 +161,22 @@ class StateOnDiskTest {
         cluster.close();
     }
 
-    @Test
-    void aRestartedNodeAppliesOnlyWhatFollowsTheLastCommit() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRestartedNodeAppliesOnlyWhatFollowsTheLastCommit(boolean commitsAtStop) {
         start("n1", "n1");
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(2));
         propose("a", "b");
         cluster.pass(UNTIL_COMMITTED);
         propose("c");
+        disks.values().forEach(disk -> disk.isFull = !commitsAtStop);
         cluster.stop("n1");
+        disks.values().forEach(disk -> disk.isFull = false);
 
         DurableText restarted = start("n1", "n1");
         cluster.pass(VirtualCluster.ELECTION_TIMEOUT.multipliedBy(2));
         assertThat(text("n1")).isEqualTo("abc");
-        assertThat(restarted.applied).containsExactly("c");
+        assertThat(restarted.applied).isEqualTo(commitsAtStop ? List.of() : List.of("c"));
     }
 
     @Test

@@ -194,7 +194,7 @@ public final class ReplayGuard {
 
     /** A member that receives the log from its beginning cannot know the active version yet, and assumes its own. */
     private boolean precedesActiveVersion(Levels levels) {
-        return isNewMember() && !log.isCompacted(1)
+        return (isNewMember() && !log.isCompacted(1))
                 ? levels.application() < ownVersion || schemas.hasStateChanged(levels)
                 : levels.application() < peers.activeVersion();
     }

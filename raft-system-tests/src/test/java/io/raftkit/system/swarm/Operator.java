@@ -197,7 +197,15 @@ final class Operator {
 
     private void follow(Cause cause, Replica replica, RaftNode node) {
         switch (cause) {
-            case LOST_DATA -> readmit(replica);
+            case LOST_DATA -> {
+                if (node.health().reason().contains("runs on an outdated disk")) {
+                    replica.group.empty(replica.id());
+                } else if (startsMachines && replica.group.configuration().isEmpty()) {
+                    swarm.restart(replica.machine); // it may list outdated addresses
+                } else {
+                    readmit(replica);
+                }
+            }
             case NOT_A_MEMBER -> {
                 if (node.health().reason().contains(Extension.OLD_VERSION)) {
                     versions.upgrade(replica.id());
