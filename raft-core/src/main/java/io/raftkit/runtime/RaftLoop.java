@@ -6,6 +6,7 @@ import io.raftkit.consensus.Message;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ServerRole;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.ApplyLag;
 import io.raftkit.runtime.divergence.ReplicaComparison;
@@ -203,7 +204,7 @@ final class RaftLoop implements Effect.Visitor {
         log.dropFromHeap(Math.min(applier.lastApplied(), replicator.acknowledgedByActiveFollowers()));
         lastTerm = core.lastTerm();
         status = withLastApplied(core.status(0));
-        core.setBehind(lag.update(status, raft.nanoTime()) || !condition.now().shouldLead());
+        core.setBehind(lag.update(status, raft.nanoTime()) || !isFitForItsRole());
         inbox.replicating(status.isLeader() && status.commitIndex() < status.lastIndex());
         watch.writing(core.isWriting());
         if (core.isQuiet()) {
@@ -213,6 +214,12 @@ final class RaftLoop implements Effect.Visitor {
             setTimer();
         }
         quiet.stepped(core.isQuiet());
+    }
+
+    private boolean isFitForItsRole() {
+        return status.role() == ServerRole.LEARNER
+                ? condition.now().canReplaceVoter()
+                : condition.now().shouldLead();
     }
 
     private void step(Input input) {

@@ -66,10 +66,12 @@ public record ReplicaCondition(
 
     /** False if another voter should take over. */
     public boolean shouldLead() {
-        return damage == null
-                && activity == Activity.APPLYING
-                && !isOutvoted()
-                && majority().isEmpty();
+        return canReplaceVoter() && majority().isEmpty();
+    }
+
+    /** Whether a spare may take the place of a dead voter. Results in the minority alone do not prevent that. */
+    public boolean canReplaceVoter() {
+        return damage == null && activity == Activity.APPLYING && !isOutvoted();
     }
 
     /** Whether nothing is applied until another member's snapshot arrives. */

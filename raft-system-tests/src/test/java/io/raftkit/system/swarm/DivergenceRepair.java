@@ -26,6 +26,9 @@ final class DivergenceRepair {
                 .count();
         boolean areComparable = !swarm.application.isOnDisk
                 && (swarm.application.isDeclared ? schemas == 1 : !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES));
+        if (!areComparable) {
+            undecidableAt = swarm.time().now();
+        }
         return swarm.has(FeatureKind.VARYING_RESULTS)
                 && !areComparable
                 && swarm.members(group).stream()
