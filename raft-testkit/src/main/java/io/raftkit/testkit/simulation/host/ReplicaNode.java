@@ -126,6 +126,7 @@ final class ReplicaNode implements NodeListener {
 
             @Override
             public void restored(NodeView placeholder, long index, long digest) {
+                excusedIndex = Math.max(excusedIndex, index); // the status does not show the snapshot of a rebuild
                 group().observers().restored(replica().view(), index, digest);
             }
         };
