@@ -12,7 +12,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Tests the upgrade of an application with three nodes in virtual time, while clients send commands: a rolling upgrade,
- * a lagging member, a new member, a restart of all nodes, and rollbacks. Each runs with and without snapshots.
+ * a lagging member, a new member, a restart of all nodes, and rollbacks. Each runs with snapshots and clean stops, and
+ * again without either, so that the new version replays the log.
  *
  * <pre>{@code
  * Upgrade.of(

@@ -48,6 +48,10 @@ final class Servers implements AutoCloseable {
     private final RaftConfig config;
     private final Journal journal;
     private final MemoryNetwork network;
+
+    /** A run without snapshots has no checkpoints either, so that it compares the replay after a crash. */
+    private final boolean savesCheckpoints;
+
     private boolean isCrashing;
 
     /** Tells a node whether it is stopped or crashes. */
@@ -56,7 +60,7 @@ final class Servers implements AutoCloseable {
 
         @Override
         public boolean isCrashing() {
-            return isCrashing;
+            return isCrashing || !savesCheckpoints;
         }
 
         @Override
@@ -79,6 +83,7 @@ final class Servers implements AutoCloseable {
         this.random = random;
         this.config = compacts ? RaftConfig.builder().trailingEntries(0).build() : RaftConfig.DEFAULTS;
         this.journal = journal;
+        this.savesCheckpoints = compacts;
         this.network = new MemoryNetwork(loops().open("network"));
     }
 
