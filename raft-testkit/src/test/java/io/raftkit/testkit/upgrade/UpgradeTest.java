@@ -221,7 +221,8 @@ class UpgradeTest {
                 source.readAllBytes();
             }
         }
-        assertFound(Forgetful::new, "with snapshots", "(new version 2) returned '1'");
+        // The first run takes no snapshots itself, but a node fetches one in place of the old commands.
+        assertFound(Forgetful::new, "without snapshots", "(new version 2) returned '1'");
     }
 
     @Test
