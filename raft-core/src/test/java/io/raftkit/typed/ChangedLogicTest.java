@@ -199,6 +199,18 @@ class ChangedLogicTest extends DepositVersions {
     }
 
     @Test
+    void stateMachineWithAnEmptyCaptureKeepsReplayingItsLog() {
+        capturing(target -> {});
+        begin(ONCE, "10");
+        roll(ONCE, 2);
+
+        roll(ONCE, 2);
+
+        assertThat(stateRequests).isZero();
+        assertAllHave(10);
+    }
+
+    @Test
     void failedNodeSavesNothing() {
         beginAlone();
         var unused = cluster.node("n1").propose(Bytes.utf8("no number"));

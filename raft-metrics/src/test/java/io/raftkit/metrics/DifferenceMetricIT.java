@@ -11,7 +11,6 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.cluster.TestCluster;
 import java.time.Duration;
-import java.util.UUID;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,7 @@ class DifferenceMetricIT {
         return new Counter() {
             @Override
             public Bytes apply(ApplyContext context, Bytes command) {
-                return id.equals(ODD) ? Bytes.utf8(UUID.randomUUID().toString()) : command;
+                return id.equals(ODD) ? super.apply(context, command) : command; // only its state changes
             }
         };
     }

@@ -183,7 +183,7 @@ public final class ReplayGuard {
             return null;
         }
         if (isOld || wasAppliedByEarlierVersion(entry, levels)) {
-            if ((isOld || loss != null) && hasSources() && (fetchedFor == 0 || hasFetched())) {
+            if ((isOld || loss != null) && hasSources() && (fetchedFor == 0 || hasFetched()) && areSnapshotsUsable()) {
                 String reason = "version " + levels.application() + " has applied it";
                 return preceding > 0 ? new Apply(preceding) : fetch(entry, reason, false);
             }
@@ -211,6 +211,11 @@ public final class ReplayGuard {
 
     private boolean hasFetched() {
         return fetchedFor > 0 && fetchedFor <= state.restoredIndex();
+    }
+
+    /** With an empty capture, a snapshot would lose the state of this node, and at its next start that of the source. */
+    private boolean areSnapshotsUsable() {
+        return durability.isStateOnDisk() || taker.lastIndex() > 0 || taker.isWriting() || state.capturesContent();
     }
 
     private boolean hasSources() {

@@ -128,7 +128,8 @@ public final class StateRebuild {
         boolean isMarked =
                 condition.now().isOutvoted() || !condition.now().majority().isEmpty();
         if (!isUnderWay && source == null && !isMarked && condition.now().damage() == null) {
-            throw new InvalidRequestException("no majority is known that has outvoted " + settings + ". To replace its"
+            throw new InvalidRequestException("no majority is known that has outvoted " + settings
+                    + ". If it reports no difference, it needs no rebuild. To replace its"
                     + " state anyway, name a member whose state is right (--from)");
         }
         waiting.add(answer);

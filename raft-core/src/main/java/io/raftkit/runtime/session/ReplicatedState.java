@@ -243,6 +243,18 @@ public final class ReplicatedState {
         return SnapshotContent.capture(sessions, new NonEmptyCapture(scope.capture(machine)), levels());
     }
 
+    /** False if a state machine captures nothing, or fails to: it may rely on the replay of its whole log. */
+    public boolean capturesContent() {
+        for (StateMachine part : application.parts()) {
+            try (NonEmptyCapture capture = new NonEmptyCapture(shapes.ownScope().capture(part))) {
+                capture.probe();
+            } catch (IOException | RuntimeException e) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Copies the state before the first entry, for {@link #restoreInitial}. */
     public Bytes captureInitial() throws IOException {
         ByteArrayOutputStream copy = new ByteArrayOutputStream();

@@ -208,7 +208,7 @@ public final class ConditionTracker {
         }
         String rebuild = command("rebuild " + settings.self());
         if (!found.isOutvoted()) {
-            return ". " + settings + " stays ready. Compare the members' data. If it is equal, run "
+            return ". " + settings + " stays ready. Compare the members' data. If it is equal, fix the cause and run "
                     + command("accept --all")
                     + (found.majority().isEmpty()
                             ? "; otherwise follow \"Replicas differ\" in OPERATIONS.md"

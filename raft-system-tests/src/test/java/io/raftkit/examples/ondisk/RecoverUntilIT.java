@@ -55,6 +55,7 @@ class RecoverUntilIT {
 
     private RaftServer start(String data) {
         RaftServerBuilder server = RaftServer.builder()
+                .set("checkpointTimeout", "0s") // like a crash: a state on disk cannot go back before its commit
                 .id("n1")
                 .members(member)
                 .directory(directory.resolve(data))

@@ -1,5 +1,6 @@
 package io.raftkit.system.swarm;
 
+import io.raftkit.GroupBuilder;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.model.Risk;
 import io.raftkit.testkit.simulation.observation.FaultKind;
@@ -19,9 +20,20 @@ final class Divergence extends Feature {
 
     @Override
     void configure(RaftNodeBuilder builder) {
-        if (swarm.seed % 2 == 0 && !swarm.has(FeatureKind.VARYING_RESULTS)) {
+        if (outvotesByResults()) {
             builder.outvoteReplicas(true);
         }
+    }
+
+    @Override
+    void configure(GroupBuilder builder) {
+        if (outvotesByResults()) {
+            builder.outvoteReplicas(true);
+        }
+    }
+
+    private boolean outvotesByResults() {
+        return swarm.seed % 2 == 0 && !swarm.has(FeatureKind.VARYING_RESULTS);
     }
 
     @Override

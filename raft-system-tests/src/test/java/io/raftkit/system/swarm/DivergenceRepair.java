@@ -111,7 +111,7 @@ final class DivergenceRepair {
             member.node().ifPresent(other -> {
                 var unused = member.isCorrect() || !source.isCorrect()
                         ? other.acceptState()
-                        : other.rebuildState(source.id());
+                        : other.rebuildState(source.id()).thenRun(() -> swarm.coverage.add(FeatureKind.DIVERGENCE));
             });
         }
     }
