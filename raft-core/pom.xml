@@ -114,6 +114,22 @@
 
   <profiles>
     <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- Without Dagger's factories. They bring in internal packages, where the Javadoc of JDK 17 crashes at
+                   a public type that is nested in a record. -->
+              <sourcepath>src/main/java;target/generated-sources/protobuf</sourcepath>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Active only where this module is built: classes compiled against protobuf 4 do not link with 3.25. Other
            modules and applications get the newest version, which also runs the generated code of their other libraries. -->
       <id>oldest-protobuf</id>
