@@ -332,7 +332,8 @@ final class Follower extends Role {
      */
     private void acknowledge(NodeId leader, Message.AppendEntries request, LogId match) {
         long durable = server.durableIndex();
-        if (match.index() <= durable || request.entries().isEmpty()) {
+        boolean hasDurableEntry = durable >= server.log.base().index(); // not yet when a restored cluster begins
+        if (match.index() <= durable || (request.entries().isEmpty() && hasDurableEntry)) {
             LogId known = match.index() <= durable ? match : server.log.at(durable);
             server.outbox.send(leader, withDiskStall(accepted(request, known)));
         } else {
