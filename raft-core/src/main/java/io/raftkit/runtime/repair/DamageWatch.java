@@ -72,6 +72,9 @@ public final class DamageWatch {
     /** The damage that was last seen, until the files that it has left are listed. */
     private volatile List<String> seen = List.of();
 
+    /** The end of the risk's description while a corrupt snapshot cannot be replaced. */
+    private volatile String replacementFailure = "";
+
     private boolean isReviewScheduled;
     private boolean isReplacingSnapshot;
     private long nextCompaction = Long.MIN_VALUE;
@@ -200,11 +203,14 @@ public final class DamageWatch {
     private void replaceSnapshot(long pause) {
         if (snapshots.damage().isEmpty()) {
             isReplacingSnapshot = false;
+            replacementFailure = "";
         } else if (!condition.now().canSnapshot()) {
             later(SECOND, () -> replaceSnapshot(pause));
         } else {
-            var unused = applier.takeSnapshot()
-                    .whenComplete((taken, failure) -> later(pause, () -> replaceSnapshot(Math.min(HOUR, 2 * pause))));
+            var unused = applier.takeSnapshot().whenComplete((taken, failure) -> {
+                replacementFailure = failure == null ? "" : ", but the last attempt failed: " + failure.getMessage();
+                later(pause, () -> replaceSnapshot(Math.min(HOUR, 2 * pause)));
+            });
         }
     }
 
@@ -227,7 +233,10 @@ public final class DamageWatch {
     private List<String> unmended() {
         return Stream.of(
                         Optional.ofNullable(condition.now().damage()).or(state::damage),
-                        snapshots.damage().map(damage -> damage + ". " + settings + " replaces that snapshot"),
+                        snapshots
+                                .damage()
+                                .map(damage ->
+                                        damage + ". " + settings + " replaces that snapshot" + replacementFailure),
                         log.damage()
                                 .map(damage -> damage + ". Keep the server running until a compaction has removed"
                                         + " that segment: a start may refuse the log before that"))
