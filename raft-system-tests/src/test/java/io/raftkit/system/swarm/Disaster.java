@@ -3,6 +3,7 @@ package io.raftkit.system.swarm;
 import io.raftkit.testkit.simulation.cluster.ClusterSettings;
 import io.raftkit.testkit.simulation.cluster.FaultSchedule;
 import io.raftkit.testkit.simulation.cluster.SimulatedCluster;
+import io.raftkit.testkit.simulation.cluster.SimulatedNode;
 import io.raftkit.testkit.simulation.cluster.SystemUnderTest;
 import io.raftkit.testkit.simulation.fault.Nemesis;
 import java.util.Set;
@@ -60,6 +61,7 @@ final class Disaster implements AutoCloseable {
         swarm.pass(TIMEOUTS_WITH_FAULTS);
         nemesis.stop();
         cluster.endFaults();
+        cluster.nodes().forEach(SimulatedNode::start);
         swarm.operator.makeHealthy();
         swarm.commit(world, 3);
         swarm.await(

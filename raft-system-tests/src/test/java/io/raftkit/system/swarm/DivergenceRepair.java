@@ -18,6 +18,10 @@ final class DivergenceRepair {
         this.swarm = swarm;
     }
 
+    void afterFaults() {
+        undecidableAt = swarm.time().now();
+    }
+
     /** Whether an alarm may stay, because results vary and the product cannot see that the states are equal. */
     boolean cannotBeDecided(Group group) {
         long schemas = swarm.members(group).stream()
@@ -25,6 +29,7 @@ final class DivergenceRepair {
                 .distinct()
                 .count();
         boolean areComparable = !swarm.application.isOnDisk
+                && group.members().size() > 1
                 && (swarm.application.isDeclared ? schemas == 1 : !swarm.has(FeatureKind.TIMESTAMPED_CAPTURES));
         if (!areComparable) {
             undecidableAt = swarm.time().now();
@@ -38,12 +43,16 @@ final class DivergenceRepair {
                         == 1;
     }
 
+    static boolean isOutvoted(RaftNode node) {
+        return node.health().reason().contains("is outvoted");
+    }
+
     /** Acts on a node that has reported the risk for {@code age} rounds. */
     void follow(Replica replica, RaftNode node, int age) {
         if (!replica.isMember() || node.risks().stream().noneMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER)) {
             return;
         }
-        boolean isOutvoted = node.health().reason().contains("is outvoted");
+        boolean isOutvoted = isOutvoted(node);
         if (!swarm.historyOf(replica.group).hasDiverged() && !Rebuilds.hasFallenBack(node)) {
             if (swarm.hasFaults() || cannotBeDecided(replica.group)) {
                 undecidableAt = swarm.time().now();
@@ -79,7 +88,7 @@ final class DivergenceRepair {
         swarm.world().note("the operator rebuilds " + replica + ", as its health advises");
         var unused = node.rebuildState().thenRun(() -> {
             replica.group.expect(
-                    !node.health().reason().contains("is outvoted"),
+                    !isOutvoted(node),
                     Operator.NO_DEAD_END,
                     () -> replica + " is still outvoted after the advised rebuild");
             if (!wasCorrect) {

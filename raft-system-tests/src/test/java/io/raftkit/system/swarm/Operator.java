@@ -69,9 +69,11 @@ final class Operator {
     /** A feature has caused a problem that the cluster need not solve by itself. */
     void call() {
         isNeeded = true;
+        acts |= !swarm.hasFaults();
     }
 
     void afterFaults(Runnable stopClients) {
+        differences.afterFaults();
         if (isNeeded) {
             stopClients.run();
             makeHealthy();
@@ -167,6 +169,9 @@ final class Operator {
             problemsOf(node).forEach(problem -> now.put(problem, before.getOrDefault(problem, 0) + 1));
             now.keySet().forEach(swarm.coverage::add);
             node.risks().forEach(risk -> requireCause(replica, risk));
+            if (!swarm.hasFaults() && DivergenceRepair.isOutvoted(node)) {
+                call(); // a difference may be found long after its cause
+            }
             now.forEach((problem, age) -> {
                 if (acts
                         && age % ROUNDS_UNTIL_ACTION == 0
@@ -239,12 +244,13 @@ final class Operator {
     private void follow(Risk.Kind risk, Replica replica, RaftNode node, int age) {
         switch (risk) {
             case SNAPSHOTS_FAIL -> {
-                if (node.risks().toString().contains("resume when version")) {
-                    versions.continueRollout(replica.group);
-                }
+                continueRolloutIfAdvised(replica, node);
                 var unused = node.snapshot();
             }
-            case DAMAGE -> repairDamage(replica, age);
+            case DAMAGE -> {
+                continueRolloutIfAdvised(replica, node);
+                repairDamage(replica, age);
+            }
             case REPLICAS_DIFFER -> differences.follow(replica, node, age);
             case STATE_IN_DOUBT -> {
                 var unused = node.snapshot().thenRun(() -> swarm.later(0, () -> swarm.restart(replica.machine)));
@@ -252,6 +258,12 @@ final class Operator {
             case UPGRADE_STUCK -> versions.continueRollout(replica.group);
             // Machines that are down are started anyway, and the others end by themselves or are no alarms.
             case VOTER_GONE, OTHER_CLUSTER, VERSION_HELD, SETUP, CREDENTIALS, OTHER -> {}
+        }
+    }
+
+    private void continueRolloutIfAdvised(Replica replica, RaftNode node) {
+        if (node.risks().toString().contains("resume when version")) {
+            versions.continueRollout(replica.group);
         }
     }
 

@@ -210,7 +210,8 @@ public final class Swarm implements Extension {
 
     @Override
     public boolean checks(Risk.Kind kind) {
-        return RISKS_OF_FEATURES.contains(kind);
+        // Messages of the cluster before a recovery may arrive after the faults have ended.
+        return RISKS_OF_FEATURES.contains(kind) || (kind == Risk.Kind.OTHER_CLUSTER && has(FeatureKind.RECOVERY));
     }
 
     @Override
