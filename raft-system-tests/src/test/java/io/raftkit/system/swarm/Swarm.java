@@ -210,8 +210,7 @@ public final class Swarm implements Extension {
 
     @Override
     public boolean checks(Risk.Kind kind) {
-        // Messages of the cluster before a recovery may arrive after the faults have ended.
-        return RISKS_OF_FEATURES.contains(kind) || (kind == Risk.Kind.OTHER_CLUSTER && has(FeatureKind.RECOVERY));
+        return RISKS_OF_FEATURES.contains(kind);
     }
 
     @Override

@@ -98,7 +98,11 @@ public final class HostRun {
                 .filter(risk -> !deployment.extension().checks(risk.kind())));
         deployment.perform(() ->
                 deployment.groups().forEach(group -> group.nodes().forEach(node -> lasting.mend(node.raft()))));
-        if (!deployment.run(deployment.waits(WAITS_TO_ADVANCE), () -> left.get().isEmpty())) {
+        deployment.run(deployment.waits(WAITS_TO_ADVANCE), () -> left.get().isEmpty());
+        if (left.get().filter(LastingRisks::isOfOtherCluster).isPresent()) {
+            deployment.run(LastingRisks.OTHER_CLUSTER_NANOS, () -> left.get().isEmpty());
+        }
+        if (left.get().isPresent()) {
             throw deployment.failure(null, "Honest Health", left.get().orElseThrow(), null);
         }
     }

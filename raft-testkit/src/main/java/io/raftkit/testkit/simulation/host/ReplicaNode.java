@@ -1,6 +1,7 @@
 package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.RaftNode;
+import io.raftkit.error.StateMachineException;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
@@ -126,7 +127,12 @@ final class ReplicaNode implements NodeListener {
 
             @Override
             public void restored(NodeView placeholder, long index, long digest) {
-                excusedIndex = Math.max(excusedIndex, index); // the status does not show the snapshot of a rebuild
+                // The status does not show the snapshot of a rebuild, which may end after its last command.
+                DiskContents.StoredSnapshot last =
+                        replica().view().disk().snapshots().peekLast();
+                excusedIndex = Math.max(
+                        excusedIndex,
+                        last == null ? index : Math.max(index, last.snapshot().index()));
                 group().observers().restored(replica().view(), index, digest);
             }
         };
@@ -288,6 +294,9 @@ final class ReplicaNode implements NodeListener {
             group().trace().noted("the state machine of " + host.id() + " has failed");
             deployment.counters().breakdowns++;
             closeLater();
+        } else if (cause instanceof StateMachineException
+                && deployment.extension().handles(id, host.id(), cause)) {
+            closeLater(); // an earlier fault of the disk must not hide a corrupt state
         } else if (host.faults().explains(cause)) {
             group().trace().noted(host.id() + " has stopped because of its disk: " + cause);
             process.diskFailed();

@@ -2,6 +2,7 @@ package io.raftkit.testkit.simulation.oracle;
 
 import io.raftkit.RaftNode;
 import io.raftkit.model.Risk;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,9 @@ import java.util.stream.Stream;
 
 /** The alarms that must end once all faults have. It acts only if there is one, and after all other events of a run. */
 public final class LastingRisks {
+
+    /** A late message of a former cluster is reported for 30 s of a clock that may be slow. */
+    public static final long OTHER_CLUSTER_NANOS = Duration.ofSeconds(40).toNanos();
 
     /** The commands of the application under test decide whether its state is in doubt. */
     private final Set<Risk.Kind> justified = EnumSet.of(Risk.Kind.STATE_IN_DOUBT);
@@ -30,6 +34,11 @@ public final class LastingRisks {
                 }
             });
         }
+    }
+
+    /** Whether a result of {@link #among} may last for {@link #OTHER_CLUSTER_NANOS}. */
+    public static boolean isOfOtherCluster(String finding) {
+        return finding.contains(Risk.Kind.OTHER_CLUSTER.name());
     }
 
     /** Describes the first of these risks that should have ended. */

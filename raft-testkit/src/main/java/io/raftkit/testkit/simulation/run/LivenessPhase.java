@@ -104,7 +104,14 @@ final class LivenessPhase {
                 .flatMap(node -> node.risks().stream())
                 .filter(risk -> !cluster.extension().checks(risk.kind())));
         nodes.forEach(lasting::mend);
-        if (left.get().isPresent() && !run(WAITS_TO_AGREE, () -> left.get().isEmpty())) {
+        if (left.get().isPresent()
+                && !run(WAITS_TO_AGREE, () -> left.get().isEmpty())
+                && LastingRisks.isOfOtherCluster(left.get().orElseThrow())) {
+            cluster.run(
+                    cluster.time().now() + LastingRisks.OTHER_CLUSTER_NANOS,
+                    () -> left.get().isEmpty());
+        }
+        if (left.get().isPresent()) {
             throw cluster.failure("Honest Health", left.get().orElseThrow(), null);
         }
     }
