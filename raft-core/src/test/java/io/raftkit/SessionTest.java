@@ -139,7 +139,9 @@ class SessionTest {
         CompletableFuture<Bytes> late = idle.propose(Bytes.utf8("too late"));
         cluster.pass(TIMEOUT.multipliedBy(4));
 
-        assertThatThrownBy(() -> cluster.get(late)).hasCauseInstanceOf(SessionExpiredException.class);
+        assertThatThrownBy(() -> cluster.get(late))
+                .hasCauseInstanceOf(SessionExpiredException.class)
+                .hasMessageContaining("may or may not");
         assertThatThrownBy(() -> cluster.get(idle.propose(Bytes.EMPTY)))
                 .hasCauseInstanceOf(SessionExpiredException.class);
         assertThat(text()).isEqualTo("still there ");

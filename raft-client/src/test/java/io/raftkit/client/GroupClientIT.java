@@ -134,6 +134,7 @@ class GroupClientIT {
             hosts.create("again", "n2");
 
             assertThatThrownBy(() -> add(removed)).hasMessageContaining("group of this session was removed");
+            assertThatThrownBy(() -> add(removed)).hasMessageContaining("this attempt was not sent");
             assertThatThrownBy(() -> add(again)).isInstanceOf(RaftException.class);
             assertThatThrownBy(() -> count(old))
                     .isInstanceOf(NodeStoppedException.class)

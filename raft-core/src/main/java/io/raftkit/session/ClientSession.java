@@ -136,6 +136,11 @@ public final class ClientSession {
         return new OutcomeUnknownException(what + ": the command may or may not be applied");
     }
 
+    /** The type alone does not tell a command after the end from one that was pending. */
+    private static RaftException notSent(String reason) {
+        return new SessionExpiredException(reason + "; this attempt was not sent");
+    }
+
     ClientSession begin() {
         link.onClose(stop);
         renewal.renewLater();
@@ -302,7 +307,7 @@ public final class ClientSession {
         } else if (link.isRemoved()) {
             link.executeApart(() -> end(
                     () -> unknown("the node of this session was removed from the cluster"),
-                    () -> new SessionExpiredException("the node of this session was removed from the cluster")));
+                    () -> notSent("the node of this session was removed from the cluster")));
         } else if (link.isGroupUnknown()) {
             groupRemoved();
         } else {
@@ -415,17 +420,18 @@ public final class ClientSession {
 
     void groupRemoved() {
         String reason = "the group of this session was removed";
-        link.executeApart(() -> end(() -> unknown(reason), () -> new SessionExpiredException(reason)));
+        link.executeApart(() -> end(() -> unknown(reason), () -> notSent(reason)));
     }
 
     void expired() {
-        Supplier<RaftException> expired = () -> new SessionExpiredException(
-                "the session has expired: the leader has heard nothing from it for " + timeout);
-        end(expired, expired);
+        String reason = "the session has expired: the leader has heard nothing from it for " + timeout;
+        end(
+                () -> new SessionExpiredException(reason + "; the command may or may not have been applied"),
+                () -> notSent(reason));
     }
 
     public void close() {
-        end(() -> unknown("the session was closed"), () -> new SessionExpiredException("the session was closed"));
+        end(() -> unknown("the session was closed"), () -> notSent("the session was closed"));
         var unused = link.applyRequest(new SessionRequest.Close(id).encode());
     }
 

@@ -62,7 +62,12 @@ abstract class Call {
 
     /** The failure if the request was sent, and its answer has not come in time. */
     final RaftException late(String reason) {
-        return request.kind().hasEffect() ? new OutcomeUnknownException(reason) : new ReadTimeoutException(reason);
+        return request.kind().hasEffect() ? unknown(reason) : new ReadTimeoutException(reason);
+    }
+
+    /** The failure of a change that was sent, and has no answer. */
+    static RaftException unknown(String reason) {
+        return new OutcomeUnknownException(reason + "; the request may or may not take effect");
     }
 
     /** The caller's future. If it is done, the caller no longer waits. */

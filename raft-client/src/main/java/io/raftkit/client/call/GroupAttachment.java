@@ -10,7 +10,6 @@ import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Limits;
 import io.raftkit.client.protocol.MemberPorts;
 import io.raftkit.error.InvalidRequestException;
-import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.Bytes;
@@ -337,7 +336,7 @@ public final class GroupAttachment {
 
     private RaftException lost(Call call, String reason) {
         if (call.request.kind().hasEffect()) {
-            return new OutcomeUnknownException(name() + ": " + reason);
+            return Call.unknown(name() + ": " + reason);
         }
         return servers.isClosed() ? servers.stopped() : new UnreachableException(name() + ": " + reason);
     }

@@ -224,6 +224,7 @@ class RoutesTest {
         assertThat(response.body().toUtf8())
                 .contains(line)
                 .contains(failure.getMessage())
+                .contains(retry ? "nothing was changed" : "may or may not take effect")
                 .hasLineCount(1);
         assertThat(response.headers().containsKey("Retry-After")).isEqualTo(retry);
     }

@@ -12,6 +12,8 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.RaftException.Retry;
 import io.raftkit.error.ReadTimeoutException;
+import io.raftkit.error.ResultLostException;
+import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.StateMachineException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.model.NodeId;
@@ -41,10 +43,24 @@ public final class Failures {
     /** Calls a route, and answers whatever it throws or fails with. */
     public static CompletableFuture<HttpResponse> answered(Supplier<CompletableFuture<HttpResponse>> route) {
         try {
-            return route.get().thenApply(Objects::requireNonNull).exceptionally(Failures::response);
+            return route.get().thenApply(Objects::requireNonNull).exceptionally(Failures::ofRoute);
         } catch (Throwable e) { // also a failed assertion, a missing class, or a checked exception from Kotlin
-            return completedFuture(response(e));
+            return completedFuture(ofRoute(e));
         }
+    }
+
+    /** A route can fail before or after its write. Only a failure that concerns the result says which. */
+    private static HttpResponse ofRoute(Throwable failure) {
+        Throwable cause = causeOf(failure);
+        HttpResponse response = response(cause);
+        if (response.status() != HttpResponse.FAILED) {
+            return response;
+        }
+        boolean isApplied = cause instanceof ResultLostException || cause instanceof ResultTooLongException;
+        return HttpResponse.problem(
+                HttpResponse.FAILED,
+                response.body().toUtf8().strip() + "; if this was a write, it "
+                        + (isApplied ? "has taken effect" : "may or may not take effect"));
     }
 
     /** The response to a failed read or write. */
@@ -101,7 +117,9 @@ public final class Failures {
             return HttpResponse.problem(HttpResponse.UNAVAILABLE, what + ": nothing was changed");
         }
         if (cause instanceof OutcomeUnknownException) {
-            return HttpResponse.problem(HttpResponse.UNAVAILABLE, what + ": see GET /members");
+            return HttpResponse.problem(
+                    HttpResponse.UNAVAILABLE,
+                    what + ": see GET /members, because the change may or may not take effect");
         }
         return response(cause);
     }
@@ -136,8 +154,8 @@ public final class Failures {
         if (failure instanceof DiskFullException) {
             return "disk full: " + what + "; nothing was changed, try again when there is space";
         }
-        if (failure instanceof ReadTimeoutException) {
-            return "no answer in time: " + what + "; try again, or ask another node";
+        if (failure instanceof ReadTimeoutException) { // also of a write that has to read first
+            return "no answer in time: " + what + "; nothing was changed, try again, or ask another node";
         }
         String missing =
                 failure instanceof NotLeaderException e && e.leader().isEmpty() ? "no leader: " : "not accepted: ";

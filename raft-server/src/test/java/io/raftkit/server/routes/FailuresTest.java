@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.ResultLostException;
+import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.StateMachineException;
 import io.raftkit.server.http.HttpResponse;
 import java.util.List;
@@ -25,6 +27,17 @@ class FailuresTest {
     }
 
     @Test
+    void aWriteWithoutAResultIsReportedAsApplied() {
+        for (Throwable failure : List.of(new ResultLostException("lost"), new ResultTooLongException("long", 7))) {
+            assertThat(Failures.answered(() -> failedFuture(failure))
+                            .join()
+                            .body()
+                            .toUtf8())
+                    .contains("has taken effect");
+        }
+    }
+
+    @Test
     void anExceptionOfTheApplicationIsNotShownToTheClient() {
         RuntimeException own = new IllegalStateException("password=secret");
 
@@ -38,7 +51,7 @@ class FailuresTest {
                 .allSatisfy(answer -> {
                     assertThat(answer.join().status()).isEqualTo(500);
                     assertThat(answer.join().body().toUtf8())
-                            .contains("see the server's log")
+                            .contains("see the server's log", "may or may not take effect")
                             .doesNotContain("secret", "IllegalStateException");
                 });
     }

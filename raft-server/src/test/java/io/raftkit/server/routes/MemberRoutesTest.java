@@ -269,7 +269,10 @@ class MemberRoutesTest {
                 Arguments.of(new ConfigurationConflictException("busy"), 409, "busy: nothing was changed"),
                 Arguments.of(new InvalidRequestException("no voter left"), 400, "no voter left: nothing was changed"),
                 Arguments.of(new UnreachableException("4 sleeps"), 503, "4 sleeps: nothing was changed"),
-                Arguments.of(new OutcomeUnknownException("who knows"), 503, "who knows: see GET /members"),
+                Arguments.of(
+                        new OutcomeUnknownException("who knows"),
+                        503,
+                        "who knows: see GET /members, because the change may or may not"),
                 Arguments.of(new NodeStoppedException("closed"), 503, "closed"));
     }
 }
