@@ -25,11 +25,14 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that have one address without an id. */
 @Tag("full")
@@ -98,6 +101,51 @@ class BalancedClientIT {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n2 n3"})
+    void newHostsThatGetAllConnectionsDoNotProveThatAGroupIsMissing(String emptiest) throws IOException {
+        try (ServedHosts hosts = new ServedHosts(3, HIDDEN);
+                Relay balancer = new Relay(Stream.of(emptiest.split(" ", -1))
+                        .map(hosts::clientPort)
+                        .toList());
+                RaftClient client = RaftClient.connect(OPTIONS, balancer.address())) {
+            hosts.create("orders", "n1");
+
+            assertThatThrownBy(() -> get(client.group("orders").query(Bytes.EMPTY)))
+                    .isInstanceOf(UnreachableException.class)
+                    .hasMessageContainingAll("other hosts may have it", "round robin");
+            assertThatThrownBy(() -> get(Session.open(client.group("orders"))))
+                    .isInstanceOf(UnreachableException.class);
+        }
+    }
+
+    @Test
+    void anIdleClientSearchesEverLessOftenForAHiddenLeader() throws IOException {
+        try (ServedCluster cluster = new ServedCluster(HIDDEN)) {
+            String leader = cluster.leader();
+            try (Relay balancer = new Relay(cluster.server(leader.equals("n1") ? "n2" : "n1"));
+                    RaftClient client = RaftClient.connect(OPTIONS, balancer.address())) {
+                assertThat(text(client)).isEmpty();
+                for (String hidden : List.of(leader.equals("n1") ? "n1" : "n2", "n3")) {
+                    assertThatThrownBy(() -> get(client.administration().report(NodeId.of(hidden))))
+                            .hasMessageContaining("round robin");
+                }
+                int before = balancer.connections();
+                CompletableFuture<List<Published>> events = client.events(client.lastIndex());
+
+                long start = System.nanoTime();
+                LongSupplier seconds =
+                        () -> Duration.ofNanos(System.nanoTime() - start).toSeconds();
+
+                await("five idle seconds", () -> seconds.getAsLong() >= 5);
+
+                // Each of the two servers gets two attempts after 2 s, 6 s and 14 s. A pause raises the limit.
+                assertThat((long) balancer.connections() - before).isLessThanOrEqualTo(2 * seconds.getAsLong());
+                assertThat(events).isNotDone();
+            }
+        }
+    }
+
     @Test
     void serversToWhichTheAddressDoesNotLeadAreDialledAtTheirOwn() {
         try (ServedHosts hosts = new ServedHosts(2, ClientPortOptions.DEFAULTS);
@@ -109,6 +157,9 @@ class BalancedClientIT {
 
             assertThat(Counter.countIn(get(client.group("far").query(Bytes.EMPTY))))
                     .isZero();
+            assertThatThrownBy(() -> get(client.group("other").query(Bytes.EMPTY)))
+                    .isInstanceOf(InvalidRequestException.class)
+                    .hasMessageContaining("there is no group other: asked");
         }
     }
 

@@ -65,6 +65,15 @@ public final class AddressBook {
         return firstHost;
     }
 
+    /** Whether the hosts are known only from a balancer, which may hide others. A new host names no peers. */
+    boolean mayLackHosts() {
+        return balancer.exists()
+                && hasHosts()
+                && named.entrySet().stream()
+                        .allMatch(host -> host.getValue().keySet().stream()
+                                .allMatch(host.getKey().id()::equals));
+    }
+
     /** The hosts that exist, but cannot be asked yet. */
     public List<NodeId> withoutAddress() {
         return awaited.values().stream()

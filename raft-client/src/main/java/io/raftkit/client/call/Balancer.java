@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class Balancer {
     static final NodeId ANY = NodeId.of("any-server");
 
+    /** Least-connections balancing sends every attempt to the same few servers, as session affinity does. */
+    static final String ADVICE = "a load balancer must use round robin, without session affinity";
+
     /** A balancer that chooses at random misses a running server in fewer than one of 3,000 searches. */
     private static final int ATTEMPTS_PER_SERVER = 8;
 
@@ -46,6 +49,7 @@ public final class Balancer {
     }
 
     private final Connections client;
+    private final Map<Endpoint, Backoff> backoffs = new HashMap<>();
     private final List<String> addresses;
     private final Map<NodeId, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final Map<NodeId, String> ownAddresses = new HashMap<>();
@@ -132,6 +136,28 @@ public final class Balancer {
         dialIfWanted();
     }
 
+    /**
+     * Whether to connect to a server that no call depends on, such as the leader while a follower serves the client. If
+     * the balancer does not lead to that server, such searches are short, and ever less frequent.
+     */
+    boolean allowsOptionalSearch(Endpoint server) {
+        Backoff backoff = backoffs.get(server);
+        if (backoff == null) {
+            return true;
+        }
+        long now = System.nanoTime();
+        if (wanted.containsKey(server) || !backoff.tryAttempt(now)) {
+            return false;
+        }
+        missedAt.put(server.id(), now); // the pause earns no attempts
+        return true;
+    }
+
+    /** A connection to this server is open, through the balancer or at its own address. */
+    void connected(Endpoint server) {
+        backoffs.remove(server);
+    }
+
     /** Looks for a further server, because the known ones may not name it. */
     void explore() {
         if (hasExplored && System.nanoTime() - dialledAt > NANOS_PER_ATTEMPT) {
@@ -173,6 +199,7 @@ public final class Balancer {
         Endpoint server = endpoint(answering.id(), answering.address());
         boolean isNew = reached.add(server);
         missedAt.remove(server.id());
+        connected(server);
         HostConnection connection = client.to(server);
         if (connection.canUse(attempt)) {
             wanted.remove(server);
@@ -184,7 +211,8 @@ public final class Balancer {
             search.failuresInARow = 0;
             search.attempts = isNew && isAny(each) ? 0 : search.attempts + 1;
         });
-        endSearches(Remedy.ANOTHER_SERVER, "this address leads only to other servers");
+        endSearches(
+                Remedy.ANOTHER_SERVER, "this address leads only to other servers (if it is running, " + ADVICE + ")");
         goOnAfter(attempt);
     }
 
@@ -230,6 +258,7 @@ public final class Balancer {
         }
         reached.remove(server);
         missedAt.put(server.id(), System.nanoTime());
+        backoffs.putIfAbsent(server, new Backoff(System.nanoTime()));
         String own = ownAddresses.get(server.id());
         if (own == null || remedy == Remedy.RIGHT_TOKEN) {
             connection.ended(remedy, reason);

@@ -271,7 +271,8 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
                         remedy,
                         server.equals(owner.server())
                                 ? reason
-                                : "at its own address " + server.address() + ": " + reason);
+                                : "at its own address " + server.address() + ": " + reason + " (if it is running, "
+                                        + Balancer.ADVICE + ")");
             }
             discard();
         }

@@ -233,6 +233,7 @@ final class HostConnection {
 
     /** The handshake has succeeded. */
     void opened() {
+        client.balancer().connected(server);
         boolean isNeeded = hasGroups() || attached.containsKey(DEFAULT);
         for (GroupAttachment group : List.copyOf(attached.values())) {
             if (isOpen() && isAttached(group) && !group.isGreeted()) {

@@ -269,7 +269,8 @@ public final class Router {
                 if (each.isUsable()) {
                     moveTo(each);
                     return;
-                } else if (!each.hasFailedWithin(LEADER_REDIAL)) {
+                } else if (!each.hasFailedWithin(LEADER_REDIAL)
+                        && servers.client().balancer().allowsOptionalSearch(each.server())) {
                     each.connect();
                 }
             }

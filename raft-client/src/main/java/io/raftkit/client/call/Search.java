@@ -54,8 +54,9 @@ final class Search {
                 ? denying.size() + " hosts"
                 : denying.stream().map(NodeId::value).collect(Collectors.joining(", "));
         if (others.isEmpty() && awaited.isEmpty()) {
-            return new Verdict(
-                    "there is no group " + servers.group() + ": asked " + asked + advice(servers), true, true);
+            boolean isCertain = !servers.client().addresses().mayLackHosts();
+            String where = isCertain ? ": asked " + asked : " at " + asked + ", but other hosts may have it";
+            return new Verdict("there is no group " + servers.group() + where + advice(servers), isCertain, true);
         }
         String problems = Stream.concat(
                         others.stream().flatMap(each -> each.problem().stream()),
@@ -73,6 +74,7 @@ final class Search {
         if (!servers.client().addresses().hasHosts()) {
             return ". These are lone nodes, which a client reaches without a group's name";
         }
-        return servers.isQuietWhenIdle() ? "" : ". These are hosts of groups: name one";
+        return (servers.isQuietWhenIdle() ? "" : ". These are hosts of groups: name one")
+                + (servers.list().isBalanced() ? ". To reach all hosts, " + Balancer.ADVICE : "");
     }
 }

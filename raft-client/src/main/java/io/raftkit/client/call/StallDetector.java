@@ -4,6 +4,7 @@ import io.raftkit.client.protocol.ExecutingQueries;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.ServerReports;
 import io.raftkit.error.RaftException;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,7 +88,10 @@ final class StallDetector {
         }
         checksWithoutLeader = present.isUsable() && !present.leader().isEmpty() ? 0 : checksWithoutLeader + 1;
         if (isRoundDue(hasTimedOut)) {
-            beginRound();
+            beginRound(server -> true);
+        } else if (checksSinceRound >= LONGEST_PATIENCE
+                && list.all().stream().anyMatch(each -> each.hasWaiting(patience() / 2, true))) {
+            beginRound(servers.client().balancer()::allowsOptionalSearch); // a watch may just have no events
         }
         return stalls;
     }
@@ -115,16 +120,15 @@ final class StallDetector {
         }
         // A caller with a short timeout of its own never leaves a call waiting for long.
         return checksSinceRound >= LONGEST_PATIENCE
-                && (checksWithoutLeader >= half
-                        || list.all().stream().anyMatch(each -> each.takeGivenUp() || each.hasWaiting(half, true)));
+                && (checksWithoutLeader >= half || list.all().stream().anyMatch(GroupAttachment::takeGivenUp));
     }
 
-    private void beginRound() {
+    private void beginRound(Predicate<Endpoint> mayAsk) {
         earlier = reports;
         reports = new HashMap<>();
         checksSinceRound = 0;
         for (GroupAttachment server : list.all()) {
-            if (!probes.containsKey(server)) {
+            if (!probes.containsKey(server) && mayAsk.test(server.server())) {
                 Probe probe = new Probe(server);
                 probes.put(server, probe);
                 server.add(probe);
