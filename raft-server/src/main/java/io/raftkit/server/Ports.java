@@ -159,7 +159,8 @@ final class Ports implements AutoCloseable {
             public CompletableFuture<HttpResponse> route(HttpRequest request) {
                 RequestHandler running = routes;
                 if (running == null) {
-                    return completedFuture(HttpResponse.problem(HttpResponse.UNAVAILABLE, "the server is not running"));
+                    return completedFuture(HttpResponse.problem(
+                            HttpResponse.UNAVAILABLE, "the server is not running: nothing was changed"));
                 }
                 if (request.rawPath().startsWith(Health.PATHS)) {
                     return served.probe(request.rawPath());

@@ -169,7 +169,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
                         ? HttpResponse.problem(
                                 HttpResponse.TIMEOUT,
                                 "the request was not complete after " + HttpLimits.CLIENT_TIMEOUT.toSeconds() + " s")
-                        : HttpResponse.problem(HttpResponse.UNAVAILABLE, "too many uploads: try again"));
+                        : HttpResponse.problem(
+                                HttpResponse.UNAVAILABLE, "too many uploads: nothing was changed, try again"));
     }
 
     /** Closes a connection that was without a request at the previous call too. */
@@ -336,7 +337,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Clien
         PendingRequests.Place admitted = limits.pending.admit(this::processed).orElse(null);
         place = admitted;
         if (admitted == null) {
-            answer(HttpResponse.problem(HttpResponse.UNAVAILABLE, "too many concurrent requests: try again"));
+            answer(HttpResponse.problem(
+                    HttpResponse.UNAVAILABLE, "too many concurrent requests: nothing was changed, try again"));
             return;
         }
         HttpRequest complete = request.with(Bytes.wrap(body.toByteArray()));

@@ -83,7 +83,9 @@ public final class HttpRules {
         if (!isWellFormed(response)) {
             discard(response);
             return HttpResponse.problem(
-                    HttpResponse.FAILED, "the answer of the route has a malformed status or header");
+                    HttpResponse.FAILED,
+                    "the answer of the route has a malformed status or header;"
+                            + " if this was a write, it may or may not take effect");
         }
         String allowed = response.headers().get("Allow");
         if (allowed != null && !allowed.contains("HEAD")) {
