@@ -235,7 +235,8 @@ public final class RemoteHosts {
      * group that has begun with the same backup keeps its later writes, and gets the voters that it lacks.
      *
      * @param backups {@code Backups.groupsIn} of raft-server has those of a directory
-     * @param replicas of each group; 0 for its former voters, or as many other hosts if one is gone or drained
+     * @param replicas of each group; 0 for its former voters, or as many other hosts if one is gone or drained. With
+     *     0, an import gets three, and the only survivor of a recovery the number before it, if there are enough hosts
      * @throws IOException if a backup cannot be opened
      */
     public HostJob restoreGroups(Map<GroupId, BackupSource> backups, int replicas) throws IOException {

@@ -2,13 +2,15 @@ package io.raftkit.cli.backup;
 
 import io.raftkit.cli.cluster.Deployment;
 import io.raftkit.cli.cluster.HostsAccess;
-import io.raftkit.cli.cluster.Joining;
+import io.raftkit.cli.cluster.JobOptions;
 import io.raftkit.cli.cluster.ServerOptions;
+import io.raftkit.client.jobs.JoinGroups;
+import io.raftkit.client.jobs.RestoreGroups;
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.server.setup.ErrorText;
-import io.raftkit.snapshot.SnapshotArchive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The restore of groups while a host runs a release before 0.4.0, which knows neither steps nor origins. */
 final class RestoreByJoining {
@@ -23,31 +26,31 @@ final class RestoreByJoining {
     private static final int GROUPS_AT_A_TIME = 50;
 
     private final ServerOptions servers;
-    private final List<NodeId> members;
-    private final boolean isOnlyMissing;
+    private final RestoreGroups goal;
 
     private record Plan(GroupId group, Path file, List<NodeId> members) {}
 
-    RestoreByJoining(ServerOptions servers, List<NodeId> members, boolean isOnlyMissing) {
+    RestoreByJoining(ServerOptions servers, RestoreGroups goal) {
         this.servers = servers;
-        this.members = members;
-        this.isOnlyMissing = isOnlyMissing;
+        this.goal = goal;
     }
 
-    void run(HostsAccess hosts, Map<GroupId, Path> files) throws IOException, InterruptedException {
+    void run(HostsAccess hosts, Map<GroupId, Path> files) throws IOException {
         List<String> incomplete = new ArrayList<>();
-        List<Plan> plans = plans(files, new Deployment(hosts.survey()), incomplete);
+        Survey survey = hosts.survey();
+        goal.check(survey);
+        List<Plan> plans = plans(files, new Deployment(survey), incomplete);
         for (int done = 0; done < plans.size(); done += GROUPS_AT_A_TIME) {
             if (done > 0) {
                 servers.progress(done + " of " + plans.size() + " groups are restored");
             }
             List<Plan> some = plans.subList(done, Math.min(plans.size(), done + GROUPS_AT_A_TIME));
+            Map<GroupId, List<NodeId>> joining = new TreeMap<>();
             for (Plan plan : some) {
                 restore(hosts, plan);
+                joining.put(plan.group(), plan.members());
             }
-            for (Plan plan : some) {
-                Joining.await(hosts, plan.group(), plan.members().get(0), plan.members(), servers::progress);
-            }
+            JobOptions.finish(servers, hosts, new JoinGroups(joining, Set.of()));
         }
         if (!incomplete.isEmpty()) {
             throw new IOException(plans.size() + " groups are restored, but " + incomplete.size()
@@ -61,29 +64,19 @@ final class RestoreByJoining {
         List<Plan> plans = new ArrayList<>();
         for (Map.Entry<GroupId, Path> each : files.entrySet()) {
             GroupId name = each.getKey();
-            Set<NodeId> voters = SnapshotArchive.describe(each.getValue())
-                    .metadata()
-                    .configuration()
-                    .voters();
-            List<NodeId> hosts = (members.isEmpty()
-                            ? voters.stream().sorted()
-                            : members.stream().distinct())
-                    .toList();
-            List<NodeId> absent = new ArrayList<>(hosts);
-            absent.removeAll(deployment.answering());
-            if (deployment.find(name).isPresent()) {
-                if (!isOnlyMissing) {
-                    throw new IOException("nothing was changed, because group " + name + " exists: remove it, restore"
-                            + " it under another name, or leave it out with --missing");
+            List<NodeId> hosts = goal.givenHosts(name, deployment.survey());
+            Optional<SurveyedGroup> existing = deployment.find(name);
+            if (existing.isPresent()) {
+                if (!goal.isOnlyMissing()) { // these hosts cannot prove that it has begun with this backup
+                    throw RestoreGroups.exists(name);
                 }
-                incompleteness(deployment.find(name).orElseThrow(), hosts).ifPresent(incomplete::add);
-            } else if (absent.isEmpty()) {
-                plans.add(new Plan(name, each.getValue(), hosts));
-            } else {
-                throw new IOException("nothing was changed, because " + Deployment.names(absent) + " cannot be asked to"
-                        + " restore group " + name + ": name --members among "
-                        + Deployment.names(deployment.answering())
+                incompleteness(existing.get(), hosts).ifPresent(incomplete::add);
+            } else if (hosts.isEmpty()) {
+                throw new IOException("nothing was changed, because group " + name + " needs other hosts than those in"
+                        + " its backup: name --members among " + Deployment.names(deployment.answering())
                         + ", or name the client ports of all hosts with --client");
+            } else {
+                plans.add(new Plan(name, each.getValue(), hosts));
             }
         }
         return plans;

@@ -37,6 +37,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Creates a group on running hosts from a backup, or all groups from a directory of 'backup --all-groups'.",
             "The first member receives the file, and the others join it. Each group begins a new cluster.",
+            "By default, an import gets three replicas, and the result of 'recover' as many as before.",
             "Remove a group of the same name first. After an interruption, repeat the command."
         },
         footerHeading = "%nExamples:%n",
@@ -77,7 +78,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
     private JobOptions job = new JobOptions();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws IOException {
         if (replicas != null && (replicas < 1 || !members.isEmpty())) {
             throw new IOException("name either --members, or --replicas with at least 1");
         }
@@ -101,7 +102,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
                         : survey.silent().keySet();
                 job.run(servers, hosts.forJobs(), goal.without(excused), result(goal, survey));
             } else if (replicas == null && !job.isPlan()) {
-                new RestoreByJoining(servers, members, isOnlyMissing).run(hosts, files);
+                new RestoreByJoining(servers, goal).run(hosts, files);
                 servers.done(result(goal, survey));
             } else {
                 throw new IOException(

@@ -10,9 +10,9 @@ import io.raftkit.client.admin.HostOperations;
 import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.WholeGroups;
 import io.raftkit.client.jobs.Hosts;
+import io.raftkit.client.jobs.NamedHosts;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
-import io.raftkit.deployment.HostFacts;
 import io.raftkit.error.RaftException;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -68,17 +68,7 @@ final class ClientHosts implements HostsAccess {
 
     /** The host with its address for other hosts, if it answers. */
     private Endpoint running(NodeId id) throws IOException {
-        Survey survey = known();
-        HostFacts host = survey.hosts().get(id);
-        if (host == null) {
-            throw new IOException(
-                    survey.silent().containsKey(id)
-                            ? "host " + id + " does not answer: "
-                                    + survey.silent().get(id)
-                            : "host " + id + " is not known: add its client port to --client. Known are "
-                                    + Deployment.names(survey.hosts().keySet()));
-        }
-        return host.endpoint();
+        return NamedHosts.answering(known(), id).endpoint();
     }
 
     private List<Endpoint> resolve(List<String> hosts) throws IOException {

@@ -1,6 +1,8 @@
 package io.raftkit.cli.cluster;
 
 import io.raftkit.client.jobs.CreateGroups;
+import io.raftkit.client.jobs.JoinGroups;
+import io.raftkit.client.jobs.NamedHosts;
 import io.raftkit.client.jobs.RegrowGroups;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
@@ -78,7 +80,7 @@ public final class GroupCommand {
             name = "create",
             description = {
                 "Creates an empty group on its members, or several groups on hosts that it chooses.",
-                "Their application must accept the names."
+                "Waits until they serve. The application of the hosts must accept the names."
             },
             footer = {
                 "",
@@ -120,6 +122,7 @@ public final class GroupCommand {
         }
         try (HostsAccess hosts = on.hosts()) {
             hosts.create(group, members);
+            JobOptions.finish(on, hosts, CreateGroups.serving(group));
         }
         on.done("group " + group + " is created on " + String.join(", ", members));
         return 0;
@@ -133,7 +136,7 @@ public final class GroupCommand {
             @Mixin ServerOptions on,
             @Parameters(paramLabel = "NAME", description = NAME) GroupId name,
             @Parameters(paramLabel = "HOST", description = "The id of the host.") NodeId host)
-            throws IOException, InterruptedException {
+            throws IOException {
         try (HostsAccess hosts = on.hosts()) {
             SurveyedGroup group = new Deployment(hosts.survey()).group(name);
             List<NodeId> known = others(group, host);
@@ -144,11 +147,8 @@ public final class GroupCommand {
                         + " delete that first with 'raftkit group remove " + name + " --host " + host + " --yes'");
             }
             hosts.join(name, host, known);
-            if (isMember) {
-                Joining.awaitReplicas(hosts, List.of(name), host, on::progress);
-            }
-            new LeaderSteps(hosts, group, on::progress).promoteObserver(host);
-            boolean votes = Joining.await(hosts, name, known.get(0), List.of(host), on::progress);
+            JobOptions.finish(on, hosts, new JoinGroups(Map.of(name, List.of(host)), Set.of()));
+            boolean votes = !new Deployment(hosts.survey()).on(host, name).hasSpareOn(host);
             on.done("host " + host + (votes ? " votes" : " is a spare") + " in group " + name);
         }
         return 0;
@@ -196,12 +196,10 @@ public final class GroupCommand {
             @Mixin ServerOptions on,
             @Mixin LostHosts lost,
             @Parameters(paramLabel = "HOST", description = "The id of the host.") NodeId host)
-            throws IOException, InterruptedException {
+            throws IOException {
         try (HostsAccess hosts = on.hosts()) {
             Deployment deployment = new Deployment(hosts.survey());
-            if (!deployment.answering().contains(host)) {
-                throw new IOException("host " + host + " does not answer: start it, or see 'raftkit status'");
-            }
+            NamedHosts.answering(deployment.survey(), host);
             List<SurveyedGroup> lacking = deployment.lacking(host);
             List<SurveyedGroup> led = lacking.stream()
                     .filter(group -> group.knownLeader().isPresent())
@@ -238,28 +236,22 @@ public final class GroupCommand {
     }
 
     private static void rejoin(HostsAccess hosts, List<SurveyedGroup> groups, NodeId host, ServerOptions on)
-            throws IOException, InterruptedException {
-        Map<GroupId, NodeId> voting = new TreeMap<>();
-        int joined = 0;
+            throws IOException {
+        Map<GroupId, List<NodeId>> joining = new TreeMap<>();
+        Set<GroupId> withoutVote = new TreeSet<>();
         for (SurveyedGroup group : groups) {
             List<NodeId> known = others(group, host);
-            if (isKnownVoter(group, host)
-                    || hosts.voters(group.name(), known.get(0)).contains(host)) {
-                voting.put(group.name(), known.get(0));
+            if (!isKnownVoter(group, host)
+                    && !hosts.voters(group.name(), known.get(0)).contains(host)) {
+                withoutVote.add(group.name());
             }
             hosts.join(group.name(), host, known);
-            if (++joined % GROUPS_PER_LINE == 0) {
-                on.progress(joined + " of " + groups.size() + " replicas are created");
+            joining.put(group.name(), List.of(host));
+            if (joining.size() % GROUPS_PER_LINE == 0) {
+                on.progress(joining.size() + " of " + groups.size() + " replicas are created");
             }
         }
-        Deployment after = Joining.awaitReplicas(
-                hosts, groups.stream().map(SurveyedGroup::name).toList(), host, on::progress);
-        for (Map.Entry<GroupId, NodeId> each : voting.entrySet()) {
-            SurveyedGroup group = after.group(each.getKey(), host);
-            if (!isKnownVoter(group, host) && !group.hasSpareOn(host)) {
-                Joining.await(hosts, each.getKey(), each.getValue(), List.of(host), on::progress);
-            }
-        }
+        JobOptions.finish(on, hosts, new JoinGroups(joining, withoutVote));
     }
 
     @Command(
@@ -300,6 +292,7 @@ public final class GroupCommand {
             throws IOException, InterruptedException {
         try (HostsAccess hosts = on.hosts()) {
             Survey survey = hosts.survey();
+            NamedHosts.requireKnown(survey, from);
             SurveyedGroup group = new Deployment(survey).group(name, from);
             if (!group.members().contains(from) && !group.replicas().containsKey(from)) {
                 throw new IOException("host " + from + " has no replica of group " + name + ", whose members are "
@@ -334,6 +327,9 @@ public final class GroupCommand {
             throws IOException {
         try (HostsAccess hosts = on.hosts()) {
             Deployment deployment = new Deployment(hosts.survey());
+            if (only != null) {
+                NamedHosts.requireKnown(deployment.survey(), only);
+            }
             SurveyedGroup group = only == null ? deployment.group(name) : deployment.group(name, only);
             List<NodeId> down = deployment.down(group);
             if (only == null && !down.isEmpty()) {

@@ -60,6 +60,11 @@ public final class JobOptions {
         }
     }
 
+    /** Runs the job that completes a command's requests. */
+    public static void finish(ServerOptions on, HostsAccess hosts, Goal goal) throws IOException {
+        await(new Job(hosts.forJobs(), goal).run(on::progress));
+    }
+
     /** Fails after printing if the job could not be completed. */
     public void printPlan(ServerOptions on, Hosts hosts, Goal goal) throws IOException {
         Plan plan = await(new Job(hosts, goal, absent.ids()).plan());

@@ -1,16 +1,13 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.client.jobs.NamedHosts;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
-import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.Step;
 import io.raftkit.model.Endpoint;
-import io.raftkit.model.Member;
 import io.raftkit.model.NodeId;
-import io.raftkit.model.Suffrage;
 import java.io.IOException;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -21,22 +18,12 @@ import java.util.function.Consumer;
 record LeaderSteps(HostsAccess hosts, SurveyedGroup group, Consumer<String> progress) {
     private static final int PROGRESS_SECONDS = 5;
 
-    /** Gives a host a vote if it is an observer, which would never get one by waiting. */
-    void promoteObserver(NodeId host) throws IOException, InterruptedException {
-        Member member = group.configuration().member(host).orElse(null);
-        if (member != null && member.suffrage() == Suffrage.OBSERVER) {
-            run(new Step.Add(group.name(), group.cluster(), member.endpoint()), host);
-        }
-    }
-
     /** Replaces a member whose host does not answer by {@code to}, an id or {@code id=address}. */
     void replace(NodeId silent, String to, Survey survey) throws IOException, InterruptedException {
         Endpoint target = to.contains("=")
                 ? MemberCommand.parsed(Endpoint::parse, to)
-                : Optional.ofNullable(survey.hosts().get(MemberCommand.parsed(NodeId::of, to)))
-                        .map(HostFacts::endpoint)
-                        .orElseThrow(() -> new IOException(
-                                "host " + to + " does not answer: start it, or name it as ID=HOST:PORT"));
+                : NamedHosts.answering(survey, MemberCommand.parsed(NodeId::of, to))
+                        .endpoint();
         run(new Step.Move(group.name(), group.cluster(), silent, target), target.id());
     }
 

@@ -36,6 +36,8 @@ public final class MemberCommand {
     /** How long to wait for a change after the server has answered that it continues. */
     static final Duration LIMIT = Duration.ofMinutes(1);
 
+    static final String COMMITTING = "waiting until a majority has committed the change of members";
+
     private static final int POLL_MILLIS = 200;
 
     @Command(
@@ -71,7 +73,7 @@ public final class MemberCommand {
             throws IOException, InterruptedException {
         Endpoint member = endpoint(id, address);
         try (ClusterAccess cluster = to.connect()) {
-            add(cluster, member, LIMIT);
+            add(cluster, member, LIMIT, to::progress);
         }
         to.done("node " + id + " is added: start it and let it join, if it is not running");
         return 0;
@@ -85,7 +87,7 @@ public final class MemberCommand {
             throws IOException, InterruptedException {
         NodeId member = parsed(NodeId::of, id);
         try (ClusterAccess cluster = from.connect()) {
-            remove(cluster, member, LIMIT);
+            remove(cluster, member, LIMIT, from::progress);
         }
         from.done(from.removed(member));
         return 0;
@@ -211,24 +213,28 @@ public final class MemberCommand {
         new Replacement(cluster, old, member, report).run();
     }
 
-    static void add(ClusterAccess cluster, Endpoint member, Duration limit) throws IOException, InterruptedException {
-        if (!cluster.add(member) && !await(cluster, now -> now.find(member.id()).isPresent(), limit)) {
+    static void add(ClusterAccess cluster, Endpoint member, Duration limit, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        if (!cluster.add(member) && !await(cluster, now -> now.find(member.id()).isPresent(), limit, progress)) {
             throw new IOException("it is unknown whether node " + member.id() + " is added: the change is not"
                     + " committed yet, and may continue. See 'raftkit status'");
         }
     }
 
-    static void remove(ClusterAccess cluster, NodeId id, Duration limit) throws IOException, InterruptedException {
-        if (!cluster.remove(id) && !await(cluster, now -> now.find(id).isEmpty(), limit)) {
+    static void remove(ClusterAccess cluster, NodeId id, Duration limit, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        if (!cluster.remove(id) && !await(cluster, now -> now.find(id).isEmpty(), limit, progress)) {
             throw new IOException("do not stop node " + id + " yet: its removal is not committed, and may continue."
                     + " See 'raftkit status'");
         }
     }
 
     /** Whether the committed members fulfil a condition within the limit. */
-    private static boolean await(ClusterAccess cluster, Predicate<Members> condition, Duration limit)
+    private static boolean await(
+            ClusterAccess cluster, Predicate<Members> condition, Duration limit, Consumer<String> progress)
             throws IOException, InterruptedException {
         long begun = System.nanoTime();
+        progress.accept(COMMITTING);
         while (cluster.committedMembers().filter(condition).isEmpty()) {
             if (System.nanoTime() - begun >= limit.toNanos()) {
                 return false;

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  */
 final class Replacement {
     private static final int POLL_MILLIS = 500;
+    private static final int POLLS_PER_LINE = 10;
 
     /** A leader reports an empty disk after an election timeout. */
     private static final int POLLS_TO_SEE_LOSS = 60;
@@ -38,6 +39,7 @@ final class Replacement {
     private final Endpoint member;
     private final Consumer<String> report;
     private final Set<String> reported = new HashSet<>();
+    private int pauses;
 
     Replacement(ClusterAccess cluster, NodeId old, Endpoint member, Consumer<String> report) {
         this.cluster = cluster;
@@ -47,6 +49,44 @@ final class Replacement {
     }
 
     void run() throws IOException, InterruptedException {
+        try {
+            replace();
+        } catch (IOException e) {
+            throw lostMajority()
+                    .map(advice -> new IOException(e.getMessage() + "; " + advice, e))
+                    .orElse(e);
+        }
+    }
+
+    /** The advice if there is no leader, and too few voters run to elect one. */
+    private Optional<String> lostMajority() {
+        try {
+            Members now = cluster.members();
+            if (now.leader() != null || now.voters().isEmpty()) {
+                return Optional.empty();
+            }
+            Map<String, ServerView> servers = cluster.servers();
+            List<NodeId> down =
+                    now.voters().stream().filter(id -> !runs(id, servers)).toList();
+            return 2 * down.size() < now.voters().size()
+                    ? Optional.empty()
+                    : Optional.of("no member can be replaced without a majority, and the voters " + down
+                            + " do not answer or have lost their data. Start them, or if they are lost for good, use"
+                            + " 'raftkit recover', or on hosts 'raftkit group recover' (docs/RECOVERY.md)");
+        } catch (IOException e) {
+            return Optional.empty(); // the failure of the replacement itself is reported
+        }
+    }
+
+    /** Waits for the next poll. A long wait is explained. */
+    private void pause(String line) throws InterruptedException {
+        if (++pauses % POLLS_PER_LINE == 0) {
+            say(lostMajority().orElse(line));
+        }
+        Thread.sleep(POLL_MILLIS);
+    }
+
+    private void replace() throws IOException, InterruptedException {
         Members before = cluster.members();
         Member leaving = before.find(old).orElseThrow(() -> noMember(before));
         boolean isInPlace = MemberChanges.isSameAddress(leaving.address(), member.address());
@@ -82,7 +122,7 @@ final class Replacement {
 
     private void add() throws IOException, InterruptedException {
         try {
-            MemberCommand.add(cluster, member, MemberCommand.LIMIT);
+            MemberCommand.add(cluster, member, MemberCommand.LIMIT, this::say);
         } catch (IOException e) {
             String present =
                     cluster.members().find(member.id()).orElseThrow(() -> e).address();
@@ -100,13 +140,14 @@ final class Replacement {
             if (!step()) {
                 add();
             }
-            Thread.sleep(POLL_MILLIS);
+            pause("waiting until node " + member.id() + " is added");
         }
     }
 
     /** Ends when the old member is removed. A learner that votes by itself leaves only that removal to do. */
     private void exchange() throws IOException, InterruptedException {
-        say("waiting until node " + member.id() + " votes");
+        String waiting = "waiting until node " + member.id() + " votes";
+        say(waiting);
         boolean wasMember = false; // the server may lag behind the leader
         boolean takesSteps = true;
         int pollsAsSpare = 0;
@@ -126,7 +167,7 @@ final class Replacement {
             if (suffrage == Suffrage.VOTER || pollsAsSpare >= POLLS_TO_SEE_SPARE) {
                 if (ofOld != null) {
                     requireMajorityWithoutOld(now);
-                    MemberCommand.remove(cluster, old, MemberCommand.LIMIT);
+                    MemberCommand.remove(cluster, old, MemberCommand.LIMIT, this::say);
                 }
                 if (suffrage != Suffrage.VOTER) {
                     say("node " + member.id() + " is a learner or spare: node " + old + " had no vote to pass on");
@@ -141,7 +182,7 @@ final class Replacement {
                         + ": start it there, and let it join. If the address is wrong, run 'raftkit member remove "
                         + member.id() + "'");
             }
-            Thread.sleep(POLL_MILLIS);
+            pause(waiting);
         }
     }
 
@@ -190,13 +231,14 @@ final class Replacement {
             } catch (IOException e) {
                 tolerate(e);
             }
-            say("waiting until node " + old + " runs with an empty directory");
+            String waiting = "waiting until node " + old + " runs with an empty directory";
+            say(waiting);
             pollsInDoubt = runs(old, servers) ? pollsInDoubt + 1 : 0;
             if (pollsInDoubt > POLLS_TO_SEE_LOSS) {
                 throw new IOException(
                         "node " + old + " runs, and has its data or was re-added before: see 'raftkit status'");
             }
-            Thread.sleep(POLL_MILLIS);
+            pause(waiting);
         }
     }
 
@@ -205,7 +247,7 @@ final class Replacement {
         Members now;
         int pollsAsSpare = 0;
         do {
-            Thread.sleep(POLL_MILLIS); // first, because the server may lag behind the leader
+            pause("waiting until node " + old + " has caught up"); // first, because the server may lag
             now = committed();
             pollsAsSpare = serves(old, cluster.servers()) ? pollsAsSpare + 1 : 0;
         } while (now.find(old).filter(found -> !found.isVoter()).isPresent()
@@ -221,7 +263,7 @@ final class Replacement {
             if (members.isPresent()) {
                 return members.get();
             }
-            Thread.sleep(POLL_MILLIS);
+            pause(MemberCommand.COMMITTING);
         }
     }
 
@@ -256,6 +298,7 @@ final class Replacement {
         }
         if (code == FailureCode.UNAVAILABLE) {
             say("trying again: " + failure.getMessage());
+            lostMajority().ifPresent(this::say);
         }
     }
 

@@ -141,8 +141,9 @@ class MemberCommandTest {
     @Test
     void removalThatContinuesIsDoneOnlyWhenItIsCommitted() throws Exception {
         assertThatIOException()
-                .isThrownBy(() -> MemberCommand.remove(cluster(false, (String) null), N1, Duration.ZERO))
+                .isThrownBy(() -> MemberCommand.remove(cluster(false, (String) null), N1, Duration.ZERO, line -> {}))
                 .withMessageContaining("do not stop node n1 yet");
-        MemberCommand.remove(cluster(false, null, "n2:voter"), N1, Duration.ofMinutes(1));
+        MemberCommand.remove(cluster(false, null, "n2:voter"), N1, Duration.ofMinutes(1), changes::add);
+        assertThat(changes).last().asString().startsWith("waiting until a majority");
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.Refusals;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
@@ -16,6 +18,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The groups exist with this number of voters, and serve.
@@ -118,13 +121,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
         List<NodeId> lacking =
                 ids.stream().filter(id -> !group.replicas().containsKey(id)).toList();
         if (!group.configuration().members().isEmpty()) {
-            ids.stream()
-                    .filter(id -> survey.hosts().containsKey(id))
-                    .map(id -> whyNotServing(group, id))
-                    .filter(reason -> !reason.isEmpty())
-                    .findFirst()
-                    .or(() -> group.leader().isEmpty() ? Optional.of("it has no leader") : Optional.empty())
-                    .ifPresent(reason -> plan.await(group.name(), reason));
+            awaitService(group, survey, plan);
         } else if (ids.size() != replicas
                 || !survey.hosts().keySet().containsAll(ids)
                 || group.replicas().values().stream()
@@ -134,13 +131,68 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
                     "its replicas do not run, or wait for different or absent members: start them,"
                             + " or delete them with 'raftkit group remove'");
         } else if (lacking.isEmpty()) {
-            plan.await(group.name(), "it begins when its hosts reach each other, unless they have neverBootstrap");
+            awaitService(group, survey, plan);
         } else {
             plan.add(creation(group.name(), members, lacking));
         }
     }
 
-    private static String whyNotServing(SurveyedGroup group, NodeId voter) {
+    /** The rest of this job for a group whose replicas are created, on hosts of any release. */
+    public static Goal serving(GroupId name) {
+        return new Goal() {
+            @Override
+            public boolean needsAllHosts() {
+                return false;
+            }
+
+            @Override
+            public Plan plan(Survey survey, List<Task> failed) {
+                Plan plan = new Plan();
+                List<SurveyedGroup> clusters = existing(survey).getOrDefault(name, List.of());
+                if (clusters.isEmpty()) {
+                    plan.await(name, "none of its hosts answers: name their client ports with --client");
+                }
+                clusters.forEach(group -> awaitService(group, survey, plan));
+                return plan;
+            }
+        };
+    }
+
+    private static void awaitService(SurveyedGroup group, Survey survey, Plan plan) {
+        if (group.configuration().members().isEmpty()) {
+            awaitBeginning(group, plan);
+            return;
+        }
+        boolean hasLeader = group.leader().isPresent()
+                || group.knownLeader()
+                        .filter(id -> survey.silent().containsKey(id))
+                        .isPresent();
+        ids(members(group)).stream()
+                .flatMap(id -> Stream.ofNullable(survey.hosts().get(id)))
+                .map(host -> whyNotServing(group, host))
+                .filter(reason -> !reason.isEmpty())
+                .findFirst()
+                .or(() -> hasLeader ? Optional.empty() : Optional.of("it has no leader"))
+                .ifPresent(reason -> plan.await(group.name(), reason));
+    }
+
+    private static void awaitBeginning(SurveyedGroup group, Plan plan) {
+        List<NodeId> refusing = group.replicas().entrySet().stream()
+                .filter(replica -> Refusals.mayNotBegin(replica.getValue().problem()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (refusing.isEmpty()) {
+            plan.await(group.name(), "it begins when its hosts reach each other");
+        } else {
+            plan.block(
+                    group.name(),
+                    "it cannot begin, because neverBootstrap is set on " + Plan.names(refusing)
+                            + ": restart each once without that setting, or run 'raftkit group remove'");
+        }
+    }
+
+    private static String whyNotServing(SurveyedGroup group, HostFacts host) {
+        NodeId voter = host.id();
         ReplicaFacts replica = group.replicas().get(voter);
         if (replica == null) {
             return "its member " + voter + " has no replica";
@@ -148,7 +200,7 @@ public record CreateGroups(List<GroupId> names, int replicas) implements Goal {
         NodeStatus status = replica.status();
         boolean hasCommitted = status != null
                 && status.leader() != null
-                && status.commitIndex() >= Math.max(1, status.configurationIndex());
+                && (!host.knowsSteps() || status.commitIndex() >= Math.max(1, status.configurationIndex()));
         return hasCommitted || !replica.problem().isEmpty() ? replica.problem() : voter + " waits for a leader";
     }
 

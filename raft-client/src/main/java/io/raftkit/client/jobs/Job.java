@@ -25,7 +25,7 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
             requireSteps(survey);
             goal.check(survey);
             Plan plan = goal.plan(complete(survey), List.of());
-            goal.doubts(survey).forEach(plan::warn);
+            NamedHosts.unknown(survey, goal.lost()).forEach(plan::warn);
             return plan;
         });
     }
@@ -40,8 +40,8 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
         return new Runner(this, progress).start();
     }
 
-    private static void requireSteps(Survey survey) {
-        if (!survey.withoutSteps().isEmpty()) {
+    private void requireSteps(Survey survey) {
+        if (goal.needsAllHosts() && !survey.withoutSteps().isEmpty()) {
             throw new InvalidRequestException(
                     "this job needs RaftKit 0.4.0 or later on all hosts: upgrade " + Plan.names(survey.withoutSteps()));
         }
@@ -51,9 +51,9 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
         requireSteps(survey);
         Set<NodeId> excused = new TreeSet<>(absent);
         excused.addAll(goal.lost());
-        List<String> gaps = survey.gaps(excused);
-        if (!gaps.isEmpty()) {
-            throw new UnreachableException("the survey of the hosts may be incomplete: " + String.join("; ", gaps)
+        String gaps = NamedHosts.gaps(survey, excused);
+        if (goal.needsAllHosts() && !gaps.isEmpty()) {
+            throw new UnreachableException("the survey of the hosts may be incomplete: " + gaps
                     + ". Repeat this when all hosts answer, or name those that are down with --without");
         }
         return survey;

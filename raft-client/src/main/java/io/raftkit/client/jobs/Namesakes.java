@@ -1,11 +1,13 @@
 package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.deployment.Step;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +86,9 @@ record Namesakes(GroupId name, List<SurveyedGroup> all, Unfinished unfinished) {
         } else if (leader == null || !group.isSettled()) {
             plan.await(name, leader == null ? "it has no leader" : "its leader or members are changing");
         } else {
-            all.stream().filter(group::supersedes).forEach(old -> setAside(old, plan));
+            all.stream()
+                    .filter(group::supersedes)
+                    .forEach(old -> old.replicas().keySet().forEach(host -> setAside(old, host, all, plan)));
             for (Endpoint host : further) {
                 Step add = new Step.Add(name, group.cluster(), host);
                 Task task = Task.of(name, "add " + host.id(), leader, add);
@@ -96,10 +100,34 @@ record Namesakes(GroupId name, List<SurveyedGroup> all, Unfinished unfinished) {
         }
     }
 
-    private void setAside(SurveyedGroup old, Plan plan) {
-        for (NodeId host : old.replicas().keySet()) {
-            plan.add(Task.of(name, "set aside on " + host, host, new Step.SetAside(name, old.cluster())));
+    /** Sets aside a host's replica of a cluster that another among {@code all} supersedes. */
+    static void setAside(SurveyedGroup old, NodeId host, List<SurveyedGroup> all, Plan plan) {
+        ReplicaFacts replica = Objects.requireNonNull(old.replicas().get(host));
+        String action = "set aside on " + host + " the replica of a superseded cluster, with any writes that the new"
+                + " one lacks (in its directory, as set-aside/" + old.name() + "-" + replica.incarnation() + ")";
+        plan.add(Task.of(old.name(), action, host, new Step.SetAside(old.name(), old.cluster())));
+        if (all.stream().anyMatch(successor -> successor.supersedes(old) && hasNewerEntries(replica, successor))) {
+            plan.warn(
+                    old.name(),
+                    "the superseded replica on " + host + " has newer entries, whose writes the recovered or"
+                            + " restored group lacks. To read them, see 'If a lost host returns' in docs/RECOVERY.md");
         }
+    }
+
+    /**
+     * Whether that is certain. No host records the last common entry, but each configuration of the successor and the
+     * term of each of its leaders come after that entry.
+     */
+    private static boolean hasNewerEntries(ReplicaFacts old, SurveyedGroup successor) {
+        NodeStatus own = old.status();
+        NodeStatus leader = successor
+                .leader()
+                .map(id -> successor.replicas().get(id))
+                .map(ReplicaFacts::status)
+                .orElse(null);
+        return own != null
+                && leader != null
+                && (own.lastIndex() > leader.configurationIndex() || old.lastTerm() >= leader.term());
     }
 
     void checkPlacement(List<NodeId> voters, int wanted, Planner planner, Plan plan) {

@@ -41,10 +41,10 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
                     + ". If one has lost its disk, stop it during the recovery."
                     + " To finish an interrupted recovery, run 'raftkit group regrow'");
         }
-        List<String> gaps = survey.gaps(lost);
+        String gaps = NamedHosts.gaps(survey, lost);
         if (!gaps.isEmpty()) {
-            throw new UnreachableException("a recovery needs all hosts that are not lost, but "
-                    + String.join("; ", gaps) + ". Start each, or name it as lost if it never returns");
+            throw new UnreachableException("a recovery needs all hosts that are not lost, but " + gaps
+                    + ". Start each, or name it as lost if it never returns");
         }
     }
 

@@ -228,10 +228,7 @@ final class Relocation {
     }
 
     void setAside(NodeId host) {
-        Step step = new Step.SetAside(name(), group.cluster());
-        String place = " (in its directory, as set-aside/" + name() + "-"
-                + replica(host).incarnation() + ")";
-        plan.add(Task.of(name(), "set aside the replica of a superseded cluster on " + host + place, host, step));
+        Namesakes.setAside(group, host, ofSameName, plan);
     }
 
     private ReplicaFacts replica(NodeId host) {

@@ -36,16 +36,7 @@ public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements G
                         + " 'raftkit host drain " + host + "'. If it has lost its disk, add --to " + host);
             }
         }
-        targets.forEach(host -> Slips.requireTarget(survey, host));
-    }
-
-    /** Not refused, so that a finished job can be repeated. With a wrong id, the host that is dead fails the survey. */
-    @Override
-    public List<String> doubts(Survey survey) {
-        return lost().stream()
-                .filter(host -> !survey.silent().containsKey(host))
-                .map(host -> "no host or group knows host " + host + ": it is replaced already, or its id is wrong")
-                .toList();
+        targets.forEach(host -> NamedHosts.requireTarget(survey, host));
     }
 
     @Override
@@ -60,7 +51,7 @@ public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements G
             }
             for (NodeId host : gone) {
                 if (targets.contains(host)) {
-                    group.move(host, Slips.answering(survey, host).endpoint());
+                    group.move(host, NamedHosts.answering(survey, host).endpoint());
                 } else {
                     group.moveAway(host, planner, lost());
                 }

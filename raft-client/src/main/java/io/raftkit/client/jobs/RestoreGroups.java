@@ -5,6 +5,7 @@ import io.raftkit.deployment.Lineage;
 import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
@@ -25,7 +26,8 @@ import java.util.stream.Stream;
  * id of its cluster names this backup.
  *
  * @param members the hosts of every group; if there are none, {@code replicas} decides
- * @param replicas 0 for the voters in each backup, or as many other hosts if one of those takes no replica
+ * @param replicas 0 for the voters in each backup, or as many other hosts if one of those takes no replica;
+ *     see {@link #intended} for a backup with one voter
  * @param isOnlyMissing whether other groups with the names of backups are left out, instead of failing the job
  * @param upload creates a group on a host from its backup; must not block
  */
@@ -37,6 +39,11 @@ public record RestoreGroups(
         Set<NodeId> lost,
         BiFunction<GroupId, NodeId, CompletableFuture<Void>> upload)
         implements Goal {
+    /** The only member in a file of {@code Backups.create}. */
+    private static final Endpoint IMPORT = new Endpoint(NodeId.of("import"), "import");
+
+    private static final int VOTERS_OF_AN_IMPORT = 3;
+
     public RestoreGroups {
         if (replicas < 0) {
             throw new IllegalArgumentException("a group cannot have " + replicas + " replicas");
@@ -84,26 +91,24 @@ public record RestoreGroups(
     public void check(Survey survey) {
         List<GroupId> taken = taken(survey);
         if (!taken.isEmpty() && !isOnlyMissing) {
-            throw refusal("group " + taken.get(0)
-                    + " exists: remove it, restore it under another name, or leave it out with --missing");
+            throw exists(taken.get(0));
         }
-        List<NodeId> unknown = members.stream()
-                .filter(host -> !survey.hosts().containsKey(host))
-                .toList();
         long usable = survey.hosts().values().stream()
                 .filter(host -> !host.isDrained())
                 .count();
         for (GroupId name : absent(survey)) {
-            if (!unknown.isEmpty()) {
-                throw refusal(Plan.names(unknown) + " cannot be asked to restore group " + name
-                        + ": name --members among " + Plan.names(survey.hosts().keySet())
-                        + ", or name the client ports of all hosts with --client");
-            }
-            if (wanted(name) > usable) {
-                throw refusal("group " + name + " needs " + wanted(name) + " hosts, but only " + usable
+            members.forEach(host -> NamedHosts.answering(survey, host));
+            if (wanted(name, survey) > usable) {
+                throw refusal("group " + name + " needs " + wanted(name, survey) + " hosts, but only " + usable
                         + " answer and are not drained: start more, or name --members or fewer --replicas");
             }
         }
+    }
+
+    /** The refusal of a name that is taken. */
+    public static InvalidRequestException exists(GroupId name) {
+        return refusal(
+                "group " + name + " exists: remove it, restore it under another name, or leave it out with --missing");
     }
 
     private static InvalidRequestException refusal(String reason) {
@@ -126,7 +131,7 @@ public record RestoreGroups(
         for (GroupId name : backups.keySet()) {
             Namesakes named = existing.getOrDefault(name, new Namesakes(name, List.of(), unfinished));
             if (!own.contains(name)) {
-                leaveOut(named, plan);
+                leaveOut(named, survey, plan);
             } else if (named.current().isEmpty() && !named.all().isEmpty()) {
                 named.awaitStart(plan);
             } else {
@@ -136,14 +141,14 @@ public record RestoreGroups(
         return plan;
     }
 
-    private void leaveOut(Namesakes named, Plan plan) {
+    private void leaveOut(Namesakes named, Survey survey, Plan plan) {
         if (!isOnlyMissing) {
             plan.block(named.name(), "exists, and has not begun with this backup: remove it");
         } else if (named.current().isEmpty()) {
             plan.block(named.name(), "is empty or does not run: remove it, or start it");
         } else if (named.current().stream()
                 .anyMatch(group -> group.leader().isEmpty()
-                        || group.configuration().voters().size() < wanted(named.name()))) {
+                        || group.configuration().voters().size() < wanted(named.name(), survey))) {
             plan.warn(named.name(), "left out, but without a leader or with fewer voters: see 'raftkit status'");
         }
     }
@@ -161,7 +166,7 @@ public record RestoreGroups(
         List<Endpoint> further;
         if (given.isEmpty() || !given.containsAll(present)) {
             planner.count(present);
-            further = planner.complete(name, present, wanted(name));
+            further = planner.complete(name, present, wanted(name, survey));
         } else {
             planner.count(given);
             further = given.stream()
@@ -171,9 +176,15 @@ public record RestoreGroups(
                     .toList();
         }
         List<NodeId> voters = Namesakes.ids(present, further);
-        named.checkPlacement(voters, wanted(name), planner, plan);
+        named.checkPlacement(voters, wanted(name, survey), planner, plan);
+        if (members.isEmpty() && replicas == 0 && voters.size() < intended(name)) {
+            plan.warn(
+                    name,
+                    "there are hosts for only " + voters.size() + " of " + intended(name)
+                            + " replicas: add hosts, and repeat the restore");
+        }
         if (begun != null) {
-            named.grow(begun, further, wanted(name), plan);
+            named.grow(begun, further, wanted(name, survey), plan);
         } else if (!voters.isEmpty()) {
             NodeId first = voters.get(0);
             String action = "restore on " + Plan.names(voters) + ", without the writes after "
@@ -181,7 +192,7 @@ public record RestoreGroups(
             Task task =
                     Task.of(name, action, hosts -> upload.apply(name, first)).withTarget(first);
             ClusterId parent = backup(name).metadata().configuration().clusterId();
-            plan.add(Unfinished.marked(task, first, new Step.MarkGrowing(name, parent, wanted(name))));
+            plan.add(Unfinished.marked(task, first, new Step.MarkGrowing(name, parent, wanted(name, survey))));
         }
     }
 
@@ -193,13 +204,29 @@ public record RestoreGroups(
         List<NodeId> former = formerVoters(name);
         boolean areThere =
                 former.stream().map(id -> survey.hosts().get(id)).allMatch(host -> host != null && !host.isDrained());
-        return areThere ? former : List.of();
+        return areThere && former.size() == wanted(name, survey) ? former : List.of();
     }
 
-    private int wanted(GroupId name) {
-        return !members.isEmpty()
-                ? members.size()
-                : replicas > 0 ? replicas : formerVoters(name).size();
+    private int wanted(GroupId name, Survey survey) {
+        if (!members.isEmpty() || replicas > 0) {
+            return members.isEmpty() ? replicas : members.size();
+        }
+        long hosts = survey.silent().size()
+                + survey.hosts().values().stream()
+                        .filter(host -> !host.isDrained())
+                        .count();
+        return Math.max(formerVoters(name).size(), (int) Math.min(intended(name), hosts));
+    }
+
+    /** The number of voters in a backup, unless it has only one because it comes from an import or a recovery. */
+    private int intended(GroupId name) {
+        Configuration former = backup(name).metadata().configuration();
+        if (former.endpoints().contains(IMPORT)) {
+            return VOTERS_OF_AN_IMPORT;
+        }
+        return former.voters().size() == 1
+                ? Lineage.votersToRegain(former)
+                : former.voters().size();
     }
 
     private List<NodeId> formerVoters(GroupId name) {

@@ -1,5 +1,7 @@
 package io.raftkit.client.jobs;
 
+import io.raftkit.deployment.Refusals;
+import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.OutcomeUnknownException;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One run of a {@link Job}, in rounds: survey, plan, run the tasks a few at a time. It has no thread and no clock: its
@@ -29,9 +32,11 @@ final class Runner {
     /** For each subject, and for surveys in a row. */
     static final int MAX_ATTEMPTS = 5;
 
+    /** If no task ends for this long, the job says what it waits for. */
+    static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
+
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final int MAX_IDLE_POLLS = 120;
     private static final int POLLS_PER_LINE = 10;
     private static final int MAX_REASONS = 10;
 
@@ -42,6 +47,7 @@ final class Runner {
     private final AtomicInteger pendingEvents = new AtomicInteger();
 
     private final Queue<Task> queued = new ArrayDeque<>();
+    private final List<Task> running = new ArrayList<>();
     private final List<Task> failed = new ArrayList<>();
     private final Set<String> succeeded = new HashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
@@ -49,7 +55,6 @@ final class Runner {
     /** For each subject, why its attempts have not helped. */
     private final Map<String, List<String>> setbacks = new HashMap<>();
 
-    private int running;
     private int done;
     private int total;
     private int failuresInRound;
@@ -63,7 +68,49 @@ final class Runner {
 
     CompletableFuture<List<String>> start() {
         when(job::plan, this::follow, result::completeExceptionally);
+        inTurn(() -> watch(List.of()));
         return result;
+    }
+
+    private void watch(List<String> refusedBefore) {
+        int ended = done + failed.size();
+        after(REPORT_INTERVAL, () -> {
+            if (running.isEmpty() || ended < done + failed.size()) {
+                watch(List.of());
+            } else {
+                when(job.hosts()::survey, survey -> report(survey, refusedBefore), failure -> {
+                    progress.accept("waiting for the hosts: " + reason(failure));
+                    watch(List.of());
+                });
+            }
+        });
+    }
+
+    /** A target that is too old ends its move by itself, unless it runs 0.4.0. Then a second report ends the job. */
+    private void report(Survey survey, List<String> refusedBefore) {
+        List<String> waits = running.stream()
+                .map(task -> task + problemOfTarget(task, survey))
+                .toList();
+        List<String> refused = waits.stream().filter(Refusals::isTooOld).toList();
+        if (refused.stream().anyMatch(refusedBefore::contains)) {
+            fail(refused);
+            return;
+        }
+        if (!waits.isEmpty()) {
+            progress.accept("waiting for " + first(1, waits));
+        }
+        watch(refused);
+    }
+
+    private static String problemOfTarget(Task task, Survey survey) {
+        return Stream.ofNullable(task.target())
+                .flatMap(target -> Stream.ofNullable(survey.hosts().get(target)))
+                .flatMap(host -> host.replicas().stream())
+                .filter(replica -> Task.subject(replica.group()).equals(task.subject()))
+                .map(ReplicaFacts::problem)
+                .filter(problem -> !problem.isEmpty())
+                .map(problem -> " (" + problem + ")")
+                .collect(Collectors.joining());
     }
 
     private void survey(int attempt) {
@@ -100,9 +147,9 @@ final class Runner {
     }
 
     private void startTasks() {
-        while (running < job.goal().concurrency() && !queued.isEmpty() && !result.isDone()) {
+        while (running.size() < job.goal().concurrency() && !queued.isEmpty() && !result.isDone()) {
             Task task = queued.remove();
-            running++;
+            running.add(task);
             when(() -> task.work().apply(job.hosts()), nothing -> succeeded(task), failure -> failed(task, failure));
         }
     }
@@ -132,9 +179,9 @@ final class Runner {
     }
 
     private void ended(Task task) {
-        running--;
+        running.remove(task);
         startTasks();
-        if (running == 0) {
+        if (running.isEmpty()) {
             int pauses = setbacks(task).size() % MAX_ATTEMPTS; // none after the last attempt
             after(RETRY_PAUSE.multipliedBy(pauses), () -> survey(1));
         }
@@ -146,7 +193,7 @@ final class Runner {
             fewestWaits = waits.size();
             idlePolls = 0;
         }
-        if (!waits.isEmpty() && ++idlePolls <= MAX_IDLE_POLLS) {
+        if (!waits.isEmpty() && ++idlePolls <= job.goal().maxWait().dividedBy(POLL)) {
             if (idlePolls % POLLS_PER_LINE == 1) {
                 progress.accept("waiting for " + first(1, waits));
             }
@@ -166,7 +213,7 @@ final class Runner {
 
     private void fail(List<String> reasons) {
         result.completeExceptionally(new OutcomeUnknownException(
-                "the job is not complete; mend this, and repeat it: " + first(MAX_REASONS, reasons)));
+                "the job is not complete; fix this, and repeat it: " + first(MAX_REASONS, reasons)));
     }
 
     private static String first(int count, List<String> lines) {

@@ -45,6 +45,7 @@ final class FakeHosts implements Hosts {
     final List<String> lines = new ArrayList<>();
     Function<Step, Optional<CompletableFuture<Void>>> instead = step -> Optional.empty();
     int mostPending;
+    CompletableFuture<Void> nextReport = new CompletableFuture<>();
 
     private final Map<NodeId, SortedMap<GroupId, ReplicaFacts>> disks = new TreeMap<>();
     private final Random random;
@@ -149,6 +150,10 @@ final class FakeHosts implements Hosts {
 
     @Override
     public CompletableFuture<Void> after(Duration delay) {
+        if (delay.equals(Runner.REPORT_INTERVAL)) {
+            nextReport = new CompletableFuture<>();
+            return nextReport;
+        }
         return later(() -> {});
     }
 

@@ -3,6 +3,8 @@ package io.raftkit.client.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkit.client.HostReport;
+import io.raftkit.client.admin.EarlierHosts;
 import io.raftkit.deployment.Lineage;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.deployment.Step;
@@ -12,10 +14,13 @@ import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.ServerRole;
 import io.raftkit.model.Suffrage;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -86,6 +91,39 @@ class JobTest {
         hosts.proceed(1000);
 
         assertThatThrownBy(() -> job.getNow(null)).hasMessageEndingWith("repeat it: group g-0: no progress");
+    }
+
+    @Test
+    void longMoveIsReportedAndEndsIfItsTargetStaysTooOld() {
+        answerMoves(move -> move.group().equals(FIRST), new CompletableFuture<>());
+        NodeId target = hosts.add("");
+        CompletableFuture<?> job = hosts.start(new DrainHost(N1, List.of(target)), 1000);
+        hosts.nextReport.complete(null);
+        hosts.nextReport.complete(null);
+        assertThat(hosts.lines).last().asString().startsWith("waiting for group g-0: move from n1 to n6");
+
+        String problem = "n6 may not join: n2 says that n6 understands only feature level 1";
+        hosts.disk(target).put(FIRST, new ReplicaFacts(FIRST, Incarnation.UNKNOWN, null, problem));
+        hosts.nextReport.complete(null);
+        assertThat(job).isNotDone();
+        hosts.nextReport.complete(null);
+
+        assertThatThrownBy(() -> job.getNow(null)).hasMessageContaining(problem);
+    }
+
+    @Test
+    void creationAndJoinEndOnHostsOfAnEarlierRelease() {
+        Goal join = new JoinGroups(Map.of(FIRST, List.of(N2)), Set.of());
+        for (ServerRole role : List.of(ServerRole.LEARNER, ServerRole.FOLLOWER)) {
+            var replica = new HostReport.Replica(FIRST, role, N1, List.of(N1, N2), "");
+            Survey survey =
+                    Survey.of(List.of(EarlierHosts.facts(new HostReport(N2, "n2:1", List.of(replica), ""))), Map.of());
+            for (Goal goal : List.of(join, CreateGroups.serving(FIRST))) {
+                Plan plan = goal.plan(new Job(hosts, goal).complete(survey), List.of());
+                assertThat(plan.obstacles()).isEmpty();
+                assertThat(plan.waits()).hasSize(goal.equals(join) && role == ServerRole.LEARNER ? 1 : 0);
+            }
+        }
     }
 
     @Test
@@ -214,7 +252,8 @@ class JobTest {
         assertThat(hosts.reach(goal)).singleElement().asString().contains("its id is wrong");
 
         hosts.down.add(N1);
-        fails(goal, "host n1 has not answered");
+        fails(goal, "host n9 is unknown", "host n1 has not answered");
+        fails(new RecoverGroups(goal.lost()), "host n9 is unknown");
     }
 
     @ParameterizedTest

@@ -179,6 +179,28 @@ class RecoverGroupsTest {
         assertThat(hosts.read("n1", "a")).isEqualTo("xy");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void cleaningWarnsOnlyOfAReplicaWithNewerWrites(int writes) {
+        start("n1", "n2", "n3", "n4", "n5");
+        create("a", "n1", "n2", "n3");
+        hosts.result(hosts.awaitLeader("a").administration().transferLeadership(NodeId.of("n1")));
+        assertThat(hosts.read("n3", "a")).isEqualTo("x");
+        stop("n3");
+        for (int i = 0; i < writes; i++) {
+            hosts.write("a", "y");
+        }
+        stop("n2", "n1");
+        start("n3");
+        recover("n1", "n2");
+        start("n1");
+
+        List<String> warnings =
+                hosts.result(new Job(reached, new CleanHost(NodeId.of("n1")), ids("n2")).run(line -> {}));
+
+        assertThat(warnings).hasSize(Math.min(1, writes)).allMatch(line -> line.contains("n1 has newer entries"));
+    }
+
     @Test
     void groupThatTheHostCannotStartKeepsRunning() {
         start("n1");

@@ -2,6 +2,7 @@ package io.raftkit.host.placement;
 
 import io.raftkit.consensus.HostMessage.MoveRequest;
 import io.raftkit.consensus.HostMessage.MoveResponse;
+import io.raftkit.deployment.Refusals;
 import io.raftkit.host.GroupPlan;
 import io.raftkit.host.Replica;
 import io.raftkit.model.ClusterId;
@@ -10,6 +11,7 @@ import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ServerRole;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -152,8 +154,13 @@ final class Arrivals {
         NodeStatus status = replica.node().monitor().status();
         ClusterId cluster = status.configuration().clusterId();
         Optional<Throwable> failure = replica.node().monitor().failure();
+        String problem = status.role() == ServerRole.NEWCOMER
+                ? replica.node().monitor().health().reason()
+                : "";
         if (failure.isPresent()) {
             refuse(key, "its replica has failed: " + failure.get());
+        } else if (Refusals.isTooOld(problem)) {
+            refuse(key, problem);
         } else if (!cluster.equals(ClusterId.NONE) && !cluster.equals(expected)) {
             refuse(key, "it has a replica of another group with that name: remove that first");
         } else {

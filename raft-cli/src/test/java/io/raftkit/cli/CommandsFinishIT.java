@@ -1,0 +1,96 @@
+package io.raftkit.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkit.RaftNode;
+import io.raftkit.fixtures.Counter;
+import io.raftkit.fixtures.Eventually;
+import io.raftkit.model.GroupId;
+import io.raftkit.server.Backups;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Commands report success only when their groups serve, and end when waiting cannot help. */
+@Tag("full")
+@Timeout(120)
+class CommandsFinishIT extends ThreeHosts {
+    @Test
+    void recoveredAndImportedGroupsGetTheirReplicas() throws IOException {
+        way = "--client";
+        startWithHttpOnlyAtN1();
+        succeeds(run("group", "create", "a", "--members", "n1,n2"));
+        add(1, "a");
+        server(2).host().remove(GroupId.of("a"));
+        server(1).close();
+        succeeds(Tool.run("recover", "--data", data(1), "--group", "a", "--yes"));
+        start(1);
+        add(1, "a");
+        succeeds(run("backup", directory.resolve("a"), "--group", "a"));
+        Backups.create(new Counter(), directory.resolve("b"), (done, total) -> {});
+
+        succeeds(run("group", "restore", directory.resolve("a"), "--group", "recovered"));
+        succeeds(run("group", "restore", directory.resolve("b"), "--group", "imported"));
+
+        assertThat(List.of(replicas("recovered"), replicas("imported"))).containsExactly(2L, 3L);
+    }
+
+    private long replicas(String group) {
+        return servers.values().stream()
+                .filter(server -> server.host().isStored(GroupId.of(group)))
+                .count();
+    }
+
+    @Test
+    void creationFailsWithNeverBootstrap() throws IOException {
+        settings = Map.of("neverBootstrap", "true");
+        way = "--client";
+        startWithHttpOnlyAtN1();
+
+        assertThat(fails(run("group", "create", "a", "--members", "n1,n2")))
+                .contains("neverBootstrap is set on n1, n2");
+        assertThat(fails(run("group", "create", "b", "--replicas", 3))).contains("neverBootstrap is set");
+        succeeds(run("group", "remove", "a", "--yes"));
+    }
+
+    @Test
+    void olderAndUnknownHostsAreRefused() throws IOException {
+        settings = Map.of("applicationVersion", "2");
+        way = "--client";
+        startWithHttpOnlyAtN1();
+        server(3).close();
+        settings = Map.of("applicationVersion", "1");
+        start(3);
+        create("a", 1, 2);
+        create("b", 1, 2);
+        await("application 2 of 2", "status", "--group", "a");
+        await("application 2 of 2", "status", "--group", "b");
+
+        assertThat(List.of(run("group", "move", "a", "--from", "n1", "--to", "n3"), run("group", "join", "b", "n3")))
+                .allSatisfy(tool -> assertThat(fails(tool)).contains("application version 2"));
+        for (String command : List.of("repair n9", "join a n9", "move a --from n9 --to n3", "remove a --host n9")) {
+            assertThat(fails(run((Object[]) ("group " + command).split(" "))))
+                    .contains("host n9 is unknown")
+                    .doesNotContain("Exception");
+        }
+    }
+
+    @Test
+    void replacementWithoutAMajorityPointsToRecovery() {
+        start(1, 2);
+        create("a", 1, 2);
+        add(1, "a");
+        server(2).close();
+        RaftNode survivor = server(1).host().node(GroupId.of("a")).orElseThrow();
+        Eventually.holds("no leader", () -> survivor.status().leader() == null);
+
+        for (String option : List.of("--server", "--client")) {
+            way = option;
+            assertThat(fails(run("member", "replace", "n2", "n3", members.get(2).substring(1), "--group", "a")))
+                    .contains("the voters [n2]", "raftkit recover");
+        }
+    }
+}
