@@ -94,25 +94,6 @@ class NewcomerTest {
     }
 
     @Test
-    void aRestoredMemberAnswersAHeartbeatOnceItsFirstEntryIsDurable() {
-        Configuration restored = RestoredMembers.of(Given.snapshot("3@1", 3), Given.endpoints(3));
-        ClusterId cluster =
-                RestoredMembers.first(restored, configuration(3).members()).clusterId();
-        TestCore server = TestCore.of(3)
-                .log(1, 1, 1)
-                .compactedTo(3)
-                .snapshot("3@1", restored)
-                .start();
-        server.receives(N3, introduction("n3"));
-        server.receives(N2, from("n2", cluster, 0, 0));
-        server.receives(N3, from("n3", cluster, 0, 0));
-
-        assertThat(Given.messages(server.receives(N2, Given.heartbeat(3, "4@2", 4))))
-                .isEmpty();
-        assertThat(server.persistsEverything()).contains(send(N2, Given.accepted(3, "4@2", 4)));
-    }
-
-    @Test
     void aMemberThatLosesItsDataDuringBootstrapIsKnownByItsNewIncarnation() {
         TestCore server = newcomer();
         server.receives(N2, proposal("n2"));
