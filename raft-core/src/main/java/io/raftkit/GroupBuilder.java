@@ -212,7 +212,10 @@ public final class GroupBuilder {
         return this;
     }
 
-    /** See {@link RaftNodeBuilder#holdVersion}. */
+    /**
+     * See {@link RaftNodeBuilder#holdVersion}. While the host's other groups hold the same version, a new group begins
+     * with their active version, and also waits for a confirmation.
+     */
     public GroupBuilder holdVersion(boolean value) {
         node.holdVersion(value);
         return this;

@@ -1,15 +1,20 @@
 package io.raftkit;
 
+import io.raftkit.error.InvalidRequestException;
 import io.raftkit.host.Replica;
 import io.raftkit.host.Replicas;
 import io.raftkit.host.wire.SharedTransport;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
+import io.raftkit.model.Levels;
 import io.raftkit.spi.DiskListener;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,6 +29,7 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
     private final Map<GroupId, RaftNode> nodes = new ConcurrentHashMap<>();
     private final List<HostListener> listeners = new CopyOnWriteArrayList<>();
     private final Map<GroupId, Throwable> startFailures = new ConcurrentHashMap<>();
+    private final Set<GroupId> storedAtStart = ConcurrentHashMap.newKeySet();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile boolean isDiskFull;
 
@@ -76,6 +82,27 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
     @Override
     public void removed(GroupId group) {
         startFailures.remove(group);
+        storedAtStart.remove(group);
+    }
+
+    void found(Set<GroupId> stored) {
+        storedAtStart.addAll(stored);
+    }
+
+    /** See {@link RaftHost#incompatible}. */
+    Set<GroupId> incompatible() {
+        return Collections.unmodifiableSet(new TreeSet<>(
+                storedAtStart.stream().filter(this::isIncompatible).toList()));
+    }
+
+    private boolean isIncompatible(GroupId group) {
+        RaftNode node = nodes.get(group);
+        if (node == null) {
+            return startFailures.get(group) instanceof InvalidRequestException; // from the check of its schemas
+        }
+        Configuration configuration = node.status().configuration();
+        Levels supported = new Levels(Levels.NEWEST, node.supportedLevels().application());
+        return !supported.covers(configuration.levels()) && configuration.isVoter(node.id());
     }
 
     void notStarted(GroupId group, Throwable cause) {

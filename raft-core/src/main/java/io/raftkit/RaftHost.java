@@ -104,6 +104,7 @@ public final class RaftHost implements AutoCloseable {
     RaftHost start() {
         try {
             replicas.open(nodes);
+            nodes.found(replicas.stored());
             if (setup != null) {
                 startStored();
             }
@@ -248,6 +249,16 @@ public final class RaftHost implements AutoCloseable {
     /** Undoes {@link #addRiskSource}. */
     public void removeRiskSource(RiskSource source) {
         riskSources.remove(source);
+    }
+
+    /**
+     * The groups that this release cannot run: a later version is active in a group in which this host votes, or the
+     * schemas of a group have refused its start. Fail your readiness probe unless this is empty, so that a rollback
+     * stops before those groups lose their majority. Replicas that were created since the host's start do not count:
+     * a mistaken move or restore must not take a host out of service.
+     */
+    public Set<GroupId> incompatible() {
+        return nodes.incompatible();
     }
 
     /** Why a stored group did not start with the host; empty once it has started. */

@@ -125,7 +125,12 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
      * InvalidRequestException}, and without an effect, unless all members have run that version.
      */
     public CompletableFuture<Void> confirmVersion(int version) {
-        return requests.confirmVersion(version).thenAccept(inForce -> {});
+        return requests.confirmVersion(version, false).thenAccept(inForce -> {});
+    }
+
+    /** Fails if {@link #confirmVersion} would be refused, and changes nothing. Check all groups before you confirm one. */
+    public CompletableFuture<Void> checkVersion(int version) {
+        return requests.confirmVersion(version, true).thenAccept(checked -> {});
     }
 
     /**

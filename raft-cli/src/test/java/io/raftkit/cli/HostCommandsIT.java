@@ -43,7 +43,7 @@ class HostCommandsIT extends ThreeHosts {
 
     @ParameterizedTest
     @ValueSource(strings = {"--server", "--client"})
-    void heldVersionIsConfirmedInTheGroupsWhoseMembersAllRunIt(String option) {
+    void heldVersionIsConfirmedInNoGroupUntilAllCanConfirmIt(String option) {
         way = option;
         start(1, 2);
         create("alone", 1);
@@ -55,7 +55,9 @@ class HostCommandsIT extends ThreeHosts {
         start(1);
         await("n1 +2 +0 +waits for", "status", "--group", "alone");
         await("n1 +2 +0 +waits for.*\\Rn2 +0 +0 +runs an older", "status", "--group", "both");
-        assertThat(fails(run("version", "confirm", 2, "--all-groups"))).contains("1 of 2 groups", "both: ", "[n2]");
+        assertThat(fails(run("version", "confirm", 2, "--all-groups")))
+                .contains("1 of 2 groups", "both: ", "[n2]", "nothing was changed");
+        assertThat(server(1).host().nodes().values()).allMatch(RaftNode::awaitsConfirmation);
 
         server(2).close();
         start(2, 3);
@@ -129,6 +131,27 @@ class HostCommandsIT extends ThreeHosts {
         assertThat(succeeds(run("member", "list", "--group", "moved")))
                 .containsPattern("n3 .*observer")
                 .doesNotContain("n2");
+    }
+
+    @Test
+    void groupThatIsOnNoHostIsFoundByAnEarlierManifest() {
+        start(1, 2, 3);
+        create("all", 1, 2, 3);
+        create("gone", 1);
+        await("(?s)n2 +1 .*n3 +1 .*2 groups, none with trouble", "status");
+        Path first = directory.resolve("first");
+        Path second = directory.resolve("second");
+        assertThat(fails(run("status", "--manifest", first))).contains("there is no manifest");
+        succeeds(run("backup", first, "--all-groups"));
+        succeeds(run("status", "--ignore-risks", "--manifest", first.resolve("raftkit.manifest")));
+
+        server(1).host().remove(GroupId.of("gone"));
+
+        assertThat(fails(run("status", "--ignore-risks", "--manifest", first))).contains(first + ": gone.");
+        assertThat(fails(run("backup", second, "--all-groups", "--manifest", first)))
+                .contains("1 of 2 groups are saved", first + ": gone.");
+        assertThat(second.resolve("all.raft")).exists();
+        assertThat(fails(run("status", "--manifest", second))).contains("was not finished");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.raftkit.Administration;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.MemberChanges;
 import io.raftkit.client.admin.Operation;
+import io.raftkit.client.admin.VersionChanges;
 import io.raftkit.client.call.AnyServerCall;
 import io.raftkit.client.call.Calls;
 import io.raftkit.client.call.RemoteBackup;
@@ -133,6 +134,12 @@ public final class RemoteAdministration implements Administration {
                                 ? FailureCode.UNSUPPORTED.failure("this needs RaftKit 0.4.0 at all members")
                                 : failure))
                 .thenAccept(inForce -> {}));
+    }
+
+    /** Fails if {@link #confirmVersion} would be refused, and changes nothing. Needs RaftKit 0.5.0 at all members. */
+    public CompletableFuture<Void> checkVersion(int version) {
+        Frame request = Requests.of(Operation.CONFIRM_VERSION, VersionChanges.DRY_RUN + version, 0, Bytes.EMPTY);
+        return calls.asChange(AnyServerCall.ask(calls, request, Frame::value).thenAccept(checked -> {}));
     }
 
     /** Any server refuses the request for a node that is no member. */

@@ -230,7 +230,7 @@ final class Newcomer extends Role {
         server.outbox.send(
                 peer,
                 new Message.Introduce(
-                        server.incarnation, proposed, nonce, echo, firstMembers, server.levels.supported()));
+                        server.incarnation, proposed, nonce, echo, firstMembers, server.levels.ofFirstMember()));
     }
 
     /**

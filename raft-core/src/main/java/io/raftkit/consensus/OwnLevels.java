@@ -15,7 +15,7 @@ final class OwnLevels {
     /** Lacks the application version while that is withheld. */
     private Levels declared;
 
-    private boolean isVersionBlocked;
+    private int versionLimit = Integer.MAX_VALUE;
     private List<NodeId> awaited = List.of();
 
     OwnLevels(Levels supported) {
@@ -28,15 +28,24 @@ final class OwnLevels {
     }
 
     Levels declared() {
-        return isVersionBlocked ? new Levels(supported.features(), 0) : declared;
+        return limited(declared);
+    }
+
+    /** The highest levels with which a new cluster may begin. */
+    Levels ofFirstMember() {
+        return limited(supported);
+    }
+
+    private Levels limited(Levels levels) {
+        return levels.application() > versionLimit ? new Levels(levels.features(), versionLimit) : levels;
     }
 
     void withholdVersion() {
         declared = new Levels(supported.features(), 0);
     }
 
-    void blockVersion(boolean isBlocked) {
-        isVersionBlocked = isBlocked;
+    void limitVersion(int highest) {
+        versionLimit = highest;
     }
 
     void releaseVersion() {

@@ -347,9 +347,9 @@ public final class RaftCore {
         server.levels.withholdVersion();
     }
 
-    /** Withholds the application version even after its release, so that it cannot become active. Between steps. */
-    public void blockVersion(boolean isBlocked) {
-        server.levels.blockVersion(isBlocked);
+    /** Reports no higher application version, even after its release, so that none becomes active. Between steps. */
+    public void limitVersion(int highest) {
+        server.levels.limitVersion(highest);
     }
 
     /** Sets how this server replaces and removes silent members while it leads. Before any step. */

@@ -8,6 +8,7 @@ import io.raftkit.model.Incarnation;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.Closing;
 import io.raftkit.runtime.limits.SharedLimits;
+import io.raftkit.runtime.node.ActiveVersions;
 import io.raftkit.runtime.node.Hosting;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.EventLoop;
@@ -28,6 +29,7 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
     private final HostWatch watch;
     private final EventLoops own;
     private final EventLoop disk;
+    private final ActiveVersions versions = new ActiveVersions();
 
     SharedPorts(HostSettings settings, HostPorts ports) {
         this.settings = settings;
@@ -79,7 +81,7 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
     }
 
     Hosting hostingOf(GroupPlan plan) {
-        return new Hosting(limits.open(), watch.view(plan.group(), plan.log() == null));
+        return new Hosting(limits.open(), watch.view(plan.group(), plan.log() == null), versions);
     }
 
     @Override

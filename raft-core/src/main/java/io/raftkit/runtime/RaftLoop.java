@@ -180,7 +180,7 @@ final class RaftLoop implements Effect.Visitor {
         if (quiet.isQuiet()) {
             gauges.unchangedUntil(raft.nanoTime(), status.lastIndex());
         }
-        core.blockVersion(rollout.blocksActivation(status.configuration()));
+        core.limitVersion(rollout.versionLimit(status.configuration()));
         for (Input input : inbox.take()) {
             if (input instanceof Input.SnapshotReceived snapshot && snapshotInstaller.postpones(snapshot)) {
                 continue;

@@ -2,6 +2,10 @@ package io.raftkit.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkit.RaftHost;
+import io.raftkit.RaftNode;
+import io.raftkit.Session;
+import io.raftkit.model.GroupId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -131,6 +135,27 @@ class HostServersIT {
                 .containsPattern("raftkit_ready\\S* 0")
                 .containsPattern("raftkit_problem\\S*lost_data\\S* 1");
         assertThat(hosts.get(3).waitsForOthers()).isFalse();
+    }
+
+    @Test
+    void hostThatIsTooOldForOneOfItsGroupsIsLiveButNotReady() {
+        create("a");
+        create("b");
+        RaftHost host = hosts.get(3).host();
+        RaftNode later = host.group("later")
+                .members(List.of(host.endpoint()))
+                .applicationVersion(9)
+                .start();
+        Session.open(later).join().close();
+        hosts.get(3).close();
+
+        hosts.start(3);
+
+        assertThat(List.of(hosts.send(3, "GET /health/ready"), hosts.send(3, "GET /health/serving")))
+                .allMatch(answer -> answer.startsWith("503 host n3 cannot run 1 of its groups"));
+        assertThat(hosts.send(3, "GET /health/live")).startsWith("200 ");
+        hosts.get(3).host().remove(GroupId.of("later"));
+        hosts.await(3, "GET /health/serving", "200 ");
     }
 
     @Test

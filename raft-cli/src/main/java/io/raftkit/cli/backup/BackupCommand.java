@@ -36,6 +36,7 @@ import picocli.CommandLine.Parameters;
             "  raftkit backup backup.raft --client n1=:7101,n2=:7102,n3=:7103",
             "  raftkit backup orders.raft --group orders-7",
             "  raftkit backup backups/monday --all-groups",
+            "  raftkit backup backups/tuesday --all-groups --manifest backups/monday",
             "",
             "Exit codes: 0 if the file is complete, 1 if there is none, 2 on wrong usage."
         })
@@ -67,6 +68,9 @@ public final class BackupCommand implements Callable<Integer> {
         }
         if (isOfAllGroups) {
             return GroupBackups.save(cluster, lost, file);
+        }
+        if (lost.hasManifest()) {
+            throw cluster.wrongUsage("--manifest needs --all-groups");
         }
         SnapshotWork.requireNew(file);
         GroupId group = cluster.group().orElse(null);

@@ -34,6 +34,7 @@ final class GroupBackups {
         requireEmpty(directory);
         try (HostsAccess hosts = cluster.hosts()) {
             Deployment deployment = new Deployment(hosts.survey());
+            int vanished = lost.vanished(deployment.survey()).size();
             BackupDirectory backups = new BackupDirectory(directory);
             backups.begin();
             List<GroupId> names = deployment.groupNames();
@@ -58,14 +59,15 @@ final class GroupBackups {
                     cluster.progress((tried - failures.size()) + " of " + total + " groups are saved");
                 }
             }
-            String saved = (total - failures.size()) + " of " + total + " groups are saved "
+            String saved = (total - failures.size()) + " of " + (total + vanished) + " groups are saved "
                     + (differing.isEmpty() ? "and verified " : "") + "in " + directory;
             if (!failures.isEmpty()) {
                 throw new IOException("only " + saved + ". Not saved: "
                         + String.join("; ", failures.subList(0, Math.min(failures.size(), MAX_REASONS)))
                         + (failures.size() > MAX_REASONS ? "; and more" : ""));
             }
-            lost.requireComplete(deployment.survey(), total + " groups are saved in " + directory);
+            lost.requireComplete(
+                    deployment.survey(), vanished > 0 ? saved : total + " groups are saved in " + directory);
             backups.finish(names);
             cluster.done(saved + ", " + bytes + " bytes of state"
                     + (differing.isEmpty()

@@ -93,6 +93,11 @@ final class ClientHosts implements HostsAccess {
     }
 
     @Override
+    public void checkVersion(SurveyedGroup group, int version) throws IOException {
+        get(client.group(group.name()).administration().checkVersion(version));
+    }
+
+    @Override
     public void confirmVersion(SurveyedGroup group, int version) throws IOException {
         get(client.group(group.name()).administration().confirmVersion(version));
     }

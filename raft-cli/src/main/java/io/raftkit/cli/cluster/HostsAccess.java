@@ -35,6 +35,9 @@ public interface HostsAccess extends AutoCloseable {
         return backup(group.name(), group.hosts());
     }
 
+    /** Fails if {@link #confirmVersion} would be refused, and changes nothing. From any thread. */
+    void checkVersion(SurveyedGroup group, int version) throws IOException;
+
     /** Like {@link ClusterAccess#confirmVersion}, for a group of the {@link #survey}. From any thread. */
     void confirmVersion(SurveyedGroup group, int version) throws IOException;
 

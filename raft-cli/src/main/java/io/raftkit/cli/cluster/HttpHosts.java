@@ -1,6 +1,7 @@
 package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkit.client.admin.VersionChanges;
 import io.raftkit.client.jobs.Hosts;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
@@ -124,12 +125,21 @@ final class HttpHosts implements HostsAccess {
     }
 
     @Override
+    public void checkVersion(SurveyedGroup group, int version) throws IOException {
+        memberOf(group).send("POST", "/members/version/" + VersionChanges.DRY_RUN + version + "/confirm", "");
+    }
+
+    @Override
     public void confirmVersion(SurveyedGroup group, int version) throws IOException {
+        memberOf(group).confirmVersion(version);
+    }
+
+    private HttpAccess memberOf(SurveyedGroup group) throws IOException {
         NodeId host = group.hosts().stream()
                 .filter(servers()::containsKey)
                 .findFirst()
                 .orElse(group.hosts().get(0));
-        server(host).of(group.name()).confirmVersion(version);
+        return server(host).of(group.name());
     }
 
     @Override

@@ -20,7 +20,7 @@ public final class JobOptions {
     private boolean isPlan;
 
     @Mixin
-    private LostHosts absent = new LostHosts();
+    private ExcusedHosts absent = new ExcusedHosts();
 
     /** For a command that has no {@code --plan}. */
     static JobOptions without(LostHosts absent) {

@@ -1,8 +1,11 @@
 package io.raftkit.cli.cluster;
 
 import io.raftkit.client.jobs.Survey;
+import io.raftkit.model.Endpoint;
 import io.raftkit.model.NodeId;
+import io.raftkit.server.setup.BackupDirectory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,29 +14,45 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option that lets a command go on without some hosts. */
-public final class LostHosts {
-    @Option(
-            names = "--without",
-            split = ",",
-            paramLabel = "HOST",
-            defaultValue = "${env:RAFTKIT_WITHOUT}",
-            description = "Hosts that need not answer. One that answers takes part like any other."
-                    + " Groups that are only on silent hosts are not seen. Default: $RAFTKIT_WITHOUT.")
-    private @Nullable List<String> hosts;
+/** The options that decide whether a survey has found all groups. */
+public final class LostHosts extends ExcusedHosts {
+    private static final int MAX_NAMES = 10;
 
-    public Set<NodeId> ids() throws IOException {
-        Set<NodeId> ids = new TreeSet<>();
-        for (String host : hosts == null ? List.<String>of() : hosts) {
-            if (!host.isBlank()) {
-                ids.add(MemberCommand.parsed(NodeId::of, host.strip()));
-            }
+    @Option(
+            names = "--manifest",
+            paramLabel = "BACKUP",
+            description = "For all groups of hosts: fail if a group of this earlier backup is on no host that answers."
+                    + " Name the directory of 'backup --all-groups', or its manifest.")
+    private @Nullable Path manifest;
+
+    public boolean hasManifest() {
+        return manifest != null;
+    }
+
+    /** The sorted groups of the manifest of which the survey has found no replica. */
+    public List<String> vanished(Survey survey) throws IOException {
+        if (manifest == null) {
+            return List.of();
         }
-        return ids;
+        Set<String> names = new TreeSet<>(BackupDirectory.groupsIn(manifest));
+        survey.groups().forEach(group -> names.remove(group.name().value()));
+        return List.copyOf(names);
     }
 
     /** Why groups may be missing in a survey, and how to go on; empty if it is complete. */
     public Optional<String> doubt(Survey survey) throws IOException {
+        List<String> vanished = vanished(survey);
+        if (!vanished.isEmpty()) {
+            return Optional.of("no host that answers has " + HostsSummary.count(vanished.size(), "group") + " of "
+                    + manifest + ": "
+                    + vanished.stream()
+                            .limit(MAX_NAMES)
+                            .map(Endpoint::printable)
+                            .collect(Collectors.joining(", "))
+                    + (vanished.size() > MAX_NAMES ? " and more" : "")
+                    + ". Start their hosts, or run 'raftkit group restore BACKUP --missing'."
+                    + " If you have removed them on purpose, make a new backup without --manifest");
+        }
         List<String> gaps = survey.gaps(ids());
         String silent = survey.silent().keySet().stream().map(NodeId::value).collect(Collectors.joining(","));
         return gaps.isEmpty()

@@ -1,9 +1,14 @@
 package io.raftkit.cli.cluster;
 
+import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.error.RaftException;
+import io.raftkit.model.NodeId;
 import io.raftkit.server.setup.ErrorText;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +36,10 @@ public final class VersionCommand {
 
     private static final int MAX_REASONS = 5;
 
+    private interface GroupRequest {
+        void send(SurveyedGroup group) throws IOException;
+    }
+
     @Command(
             name = "confirm",
             description = {
@@ -42,14 +51,15 @@ public final class VersionCommand {
             @Mixin Cluster in,
             @Mixin LostHosts lost,
             @Parameters(paramLabel = "VERSION", description = "The applicationVersion of all members.") int version,
-            @Option(names = "--all-groups", description = "Confirm it in each group of the hosts.") boolean isOfAll)
+            @Option(names = "--all-groups", description = "Check each group of the hosts, then confirm it in all.")
+                    boolean isOfAll)
             throws IOException {
         if (isOfAll && in.hasGroup()) {
             throw new IOException("name either --group or --all-groups");
         }
         if (isOfAll) {
             try (HostsAccess hosts = in.hosts()) {
-                in.done(confirmAll(hosts, lost, version));
+                in.done(confirmAll(hosts, lost, version, in));
             }
         } else {
             try (ClusterAccess cluster = in.connect()) {
@@ -60,28 +70,72 @@ public final class VersionCommand {
         return 0;
     }
 
-    /** A group that fails does not stop the others. A host that does not answer may have further groups. */
-    private static String confirmAll(HostsAccess hosts, LostHosts lost, int version) throws IOException {
+    /** A confirmation cannot be undone, so all groups are checked first. After that, a failure stops no other group. */
+    private static String confirmAll(HostsAccess hosts, LostHosts lost, int version, ServerOptions options)
+            throws IOException {
         Deployment deployment = new Deployment(hosts.survey());
-        List<String> failures = failures(hosts, deployment, version);
         int total = deployment.groupNames().size();
-        String result = "application version " + version + " is in force in " + (total - failures.size()) + " of "
-                + HostsSummary.count(total, "group") + " on " + Deployment.names(deployment.answering());
-        if (!failures.isEmpty()) {
-            throw new IOException(result + ". Repeat this for "
-                    + String.join("; ", failures.subList(0, Math.min(failures.size(), MAX_REASONS)))
-                    + (failures.size() > MAX_REASONS ? "; and more" : ""));
+        String ofAll = " of " + HostsSummary.count(total, "group") + " on " + Deployment.names(deployment.answering());
+        List<NodeId> earlier = withoutDryRun(deployment.survey());
+        if (!earlier.isEmpty()) {
+            options.progress("warning: the versions of groups on " + Deployment.names(earlier)
+                    + " are not checked in advance, which needs RaftKit 0.5.0");
         }
-        lost.requireComplete(deployment.survey(), result);
+        List<String> objections = failures(deployment, group -> {
+            deployment.requireUnique(group.name());
+            requireRunningMembers(deployment.survey(), group, version);
+            if (Collections.disjoint(earlier, group.hosts())) {
+                hosts.checkVersion(group, version);
+            }
+        });
+        if (!objections.isEmpty()) {
+            throw new IOException("nothing was changed, because the check has failed in " + objections.size() + ofAll
+                    + ": " + summary(objections) + ". To confirm a single group, use --group");
+        }
+        lost.requireComplete(deployment.survey(), "nothing was changed: all groups must be checked first");
+        List<String> failures = failures(deployment, group -> hosts.confirmVersion(group, version));
+        String result = "application version " + version + " is in force in " + (total - failures.size()) + ofAll;
+        if (!failures.isEmpty()) {
+            throw new IOException(result + ". Repeat this for " + summary(failures));
+        }
         return result + deployment.note().map(note -> ". " + note).orElse("");
     }
 
-    private static List<String> failures(HostsAccess hosts, Deployment deployment, int version) {
+    private static List<NodeId> withoutDryRun(Survey survey) {
+        return survey.hosts().values().stream()
+                .filter(host -> !host.knowsSteps() || host.context().version().startsWith("0.4."))
+                .map(HostFacts::id)
+                .toList();
+    }
+
+    /** A member that has stopped after it declared the version allows the confirmation, but not the activation. */
+    private static void requireRunningMembers(Survey survey, SurveyedGroup group, int version) throws IOException {
+        List<NodeId> stopped = group.members().stream()
+                .filter(member -> isStopped(survey, group, member))
+                .toList();
+        if (!stopped.isEmpty() && group.configuration().levels().application() < version) {
+            throw new IOException("the members " + stopped + " do not run. Start or remove each");
+        }
+    }
+
+    private static boolean isStopped(Survey survey, SurveyedGroup group, NodeId member) {
+        ReplicaFacts replica = group.replicas().get(member);
+        return survey.hosts().containsKey(member)
+                ? replica == null || replica.status() == null
+                : survey.hosts().values().stream()
+                        .anyMatch(host -> host.context().unconnected().contains(member));
+    }
+
+    private static String summary(List<String> reasons) {
+        return String.join("; ", reasons.subList(0, Math.min(reasons.size(), MAX_REASONS)))
+                + (reasons.size() > MAX_REASONS ? "; and more" : "");
+    }
+
+    private static List<String> failures(Deployment deployment, GroupRequest request) {
         ExecutorService pool = Executors.newFixedThreadPool(CONCURRENT_GROUPS);
         try {
             List<CompletableFuture<Optional<String>>> answers = deployment.groups().stream()
-                    .map(group ->
-                            CompletableFuture.supplyAsync(() -> tryToConfirm(hosts, deployment, group, version), pool))
+                    .map(group -> CompletableFuture.supplyAsync(() -> failure(request, group), pool))
                     .toList();
             return answers.stream()
                     .flatMap(answer -> answer.join().stream())
@@ -92,12 +146,9 @@ public final class VersionCommand {
         }
     }
 
-    /** Returns the reason of a failure. */
-    private static Optional<String> tryToConfirm(
-            HostsAccess hosts, Deployment deployment, SurveyedGroup group, int version) {
+    private static Optional<String> failure(GroupRequest request, SurveyedGroup group) {
         try {
-            deployment.requireUnique(group.name());
-            hosts.confirmVersion(group, version);
+            request.send(group);
             return Optional.empty();
         } catch (IOException | RaftException e) {
             return Optional.of(group.name() + ": " + ErrorText.of(e));

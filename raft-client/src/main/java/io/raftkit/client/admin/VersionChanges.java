@@ -7,11 +7,17 @@ import java.util.concurrent.TimeUnit;
 
 /** The rules for confirming an application version, at any member. */
 public record VersionChanges(RaftNode node) {
+    /** Before the version, it asks only for a {@link #check}. Servers of 0.4.0 refuse it as no number. */
+    public static final String DRY_RUN = "check-";
+
     /** Shorter than the time for which clients wait. */
     private static final int ANSWER_SECONDS = 8;
 
     /** Completes with the version once it is in force. Fails as {@link FailureCode#UNDER_WAY} if that takes long. */
     public CompletableFuture<Long> confirm(String text) {
+        if (text.startsWith(DRY_RUN)) {
+            return check(text.substring(DRY_RUN.length()));
+        }
         int version = parse(text);
         return node.confirmVersion(version)
                 .thenApply(done -> true)
@@ -23,6 +29,11 @@ public record VersionChanges(RaftNode node) {
                     }
                     return (long) version;
                 });
+    }
+
+    private CompletableFuture<Long> check(String text) {
+        int version = parse(text);
+        return node.checkVersion(version).thenApply(done -> (long) version);
     }
 
     private static int parse(String text) {

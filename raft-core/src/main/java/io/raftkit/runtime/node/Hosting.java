@@ -7,8 +7,9 @@ import io.raftkit.runtime.limits.NodeLimits;
  *
  * @param limits its part of the host's budgets and permits, which the node gives back when it fails or is closed
  * @param watch its part in the host's watch on other hosts
+ * @param versions those of all groups of the host
  */
-public record Hosting(NodeLimits limits, GroupWatch watch) {
+public record Hosting(NodeLimits limits, GroupWatch watch, ActiveVersions versions) {
     /** For a node without a host. */
-    public static final Hosting LONE = new Hosting(NodeLimits.NONE, GroupWatch.LONE);
+    public static final Hosting LONE = new Hosting(NodeLimits.NONE, GroupWatch.LONE, new ActiveVersions());
 }

@@ -194,8 +194,8 @@ public final class ClientRequests {
     }
 
     /** See {@code RaftNode.confirmVersion}. */
-    public CompletableFuture<Long> confirmVersion(int version) {
-        return mend((started, answer) -> new VersionConfirmation(settings, started, version, answer).begin());
+    public CompletableFuture<Long> confirmVersion(int version, boolean isDryRun) {
+        return mend((started, answer) -> new VersionConfirmation(settings, started, version, isDryRun, answer).begin());
     }
 
     private CompletableFuture<Long> mend(BiConsumer<StartedNode, CompletableFuture<Long>> request) {

@@ -11,19 +11,22 @@ import io.raftkit.spi.EventLoop;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** One request of {@code RaftNode.confirmVersion}, which succeeds when the version is in force. */
+/** One request of {@code RaftNode.confirmVersion}, which succeeds when the version is active, or its dry run. */
 final class VersionConfirmation {
     private final NodeSettings settings;
     private final StartedNode node;
     private final int version;
+    private final boolean isDryRun;
     private final CompletableFuture<Long> answer;
     private final EventLoop apply;
     private final long deadline;
 
-    VersionConfirmation(NodeSettings settings, StartedNode node, int version, CompletableFuture<Long> answer) {
+    VersionConfirmation(
+            NodeSettings settings, StartedNode node, int version, boolean isDryRun, CompletableFuture<Long> answer) {
         this.settings = settings;
         this.node = node;
         this.version = version;
+        this.isDryRun = isDryRun;
         this.answer = answer;
         this.apply = node.loops().apply();
         this.deadline = apply.nanoTime() + settings.config().requestTimeout().toNanos();
@@ -59,7 +62,9 @@ final class VersionConfirmation {
         objection().ifPresent(reason -> {
             throw new InvalidRequestException("application version " + version + " is not confirmed: " + reason);
         });
-        return node.proposals().submit(Declarations.confirming(version));
+        return isDryRun
+                ? CompletableFuture.completedFuture(version)
+                : node.proposals().submit(Declarations.confirming(version));
     }
 
     private Optional<String> objection() {
@@ -89,7 +94,7 @@ final class VersionConfirmation {
     }
 
     private void awaitEffect() {
-        if (isInForce()) {
+        if (isDryRun || isInForce()) {
             answer.complete((long) version);
         } else if (apply.nanoTime() >= deadline) {
             answer.completeExceptionally(

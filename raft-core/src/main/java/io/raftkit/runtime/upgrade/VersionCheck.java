@@ -3,6 +3,8 @@ package io.raftkit.runtime.upgrade;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
+import io.raftkit.runtime.node.ActiveVersions;
+import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -17,13 +19,15 @@ public final class VersionCheck {
 
     private final NodeSettings settings;
     private final Lifecycle lifecycle;
+    private final ActiveVersions ofHost;
     private boolean hasWarned;
     private volatile int featuresInUse;
 
     @Inject
-    VersionCheck(NodeSettings settings, Lifecycle lifecycle) {
+    VersionCheck(NodeSettings settings, Lifecycle lifecycle, Hosting hosting) {
         this.settings = settings;
         this.lifecycle = lifecycle;
+        this.ofHost = hosting.versions();
     }
 
     /** The highest feature level of the configurations that were checked. From any thread. */
@@ -33,6 +37,7 @@ public final class VersionCheck {
 
     /** Fails the node if the configuration has a later version in force than this node declares. */
     public void check(Configuration configuration) {
+        ofHost.record(settings, configuration);
         int features = configuration.levels().features();
         featuresInUse = Math.max(features, featuresInUse());
         if (features > Levels.NEWEST) {

@@ -10,6 +10,8 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.ActiveVersions;
+import io.raftkit.runtime.node.Hosting;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -41,6 +43,7 @@ public final class Rollout {
     private final EventLoop clock;
     private final Incarnation incarnation;
     private final ConditionTracker condition;
+    private final ActiveVersions ofHost;
 
     private volatile View view = new View(Declarations.NONE, List.of());
     private volatile @Nullable Long caughtUpAt;
@@ -51,14 +54,24 @@ public final class Rollout {
     /** The schemas of a restored backup whose commands this version would misread; null if there are none. */
     private volatile @Nullable Declaration ofOldBackup;
 
+    /** The version that this node has offered as a first member. Only on the Raft loop. */
+    private int firstVersion;
+
     @Inject
-    Rollout(NodeSettings settings, OwnShapes shapes, NodeLoops loops, RecoveredLog log, ConditionTracker condition) {
+    Rollout(
+            NodeSettings settings,
+            OwnShapes shapes,
+            NodeLoops loops,
+            RecoveredLog log,
+            ConditionTracker condition,
+            Hosting hosting) {
         this.settings = settings;
         this.shapes = shapes;
         this.own = shapes.declaration();
         this.clock = loops.raft();
         this.incarnation = log.incarnation();
         this.condition = condition;
+        this.ofHost = hosting.versions();
     }
 
     /** Begins with the declarations and the configuration at the end of the log. */
@@ -129,14 +142,21 @@ public final class Rollout {
     }
 
     /**
-     * Whether the core must not report this node's version: its declared state is proven wrong, or the version is held. A
-     * first member reports its version without a {@link #release}, but its cluster may begin with a lower one.
+     * The highest version that the core may report: none if this node's declared state is proven wrong, or its version
+     * is held. A first member reports a version without a {@link #release}, but its cluster may begin with a lower one.
+     * On the Raft loop.
      */
-    public boolean blocksActivation(Configuration configuration) {
-        return !condition.now().canReadLinearizably()
-                || (settings.holdsVersion()
-                        && !isReleased
-                        && configuration.levels().application() > 0);
+    public int versionLimit(Configuration configuration) {
+        if (!condition.now().canReadLinearizably()) {
+            return 0;
+        }
+        if (!settings.holdsVersion() || isReleased) {
+            return own.version();
+        }
+        if (configuration.levels().equals(Levels.NONE)) { // later, confirming another group must not end this hold
+            firstVersion = ofHost.ofNewGroup(settings);
+        }
+        return configuration.levels().application() > 0 ? 0 : firstVersion;
     }
 
     public boolean isReleased() {

@@ -20,13 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Answers the probes of a host. One group never decides them: a restart of the host, or its removal from a load
- * balancer, would hurt all the others. The answers need no token, so they name no group.
+ * Answers the probes of a host. The failure of one group does not decide them: a restart of the host, or its removal
+ * from a load balancer, would hurt all the others. A release that cannot run a group does, because a rolling update
+ * would stop every replica of that group. The answers need no token, so they name no group.
  *
  * <ul>
  *   <li>{@code /health/live}: the parts that all groups share work;
- *   <li>{@code /health/ready}: also, each stored group has caught up once since the start, or cannot; and at most half
- *       of the groups have failed here, or are missing;
+ *   <li>{@code /health/ready}: also, each stored group has caught up once since the start, or cannot; this release
+ *       can run them all; and at most half of the groups have failed here, or are missing;
  *   <li>{@code /health/serving}: also, more than half of the groups can serve clients now.
  * </ul>
  */
@@ -80,6 +81,7 @@ public final class HostHealth {
     public boolean waitsForOthers() {
         return view.host().failure().isEmpty()
                 && starting.isEmpty()
+                && view.host().incompatible().isEmpty()
                 && !view.census().mostAreLost()
                 && !view.census().mostAreReady();
     }
@@ -94,15 +96,19 @@ public final class HostHealth {
         if (failure != null) {
             return unavailable("has failed: " + ErrorText.of(failure));
         }
-        int left = starting.size();
-        if (left > 0 && !probe.equals("live")) {
+        if (probe.equals("live")) {
+            return HttpResponse.text("live\n");
+        }
+        int left = starting.size(); // first: a group may learn of a later version while it catches up
+        int incompatible = view.host().incompatible().size();
+        if (incompatible > 0) {
+            return unavailable("cannot run " + incompatible + " of its groups with this release: start the release"
+                    + " that they use, and change no further host. See GET /groups?trouble=true");
+        }
+        if (left > 0) {
             return unavailable("has started, and " + left + " of its groups have not caught up yet");
         }
-        return switch (probe) {
-            case "serving" -> serving(view.census());
-            case "ready" -> ready(view.census());
-            default -> HttpResponse.text("live\n");
-        };
+        return probe.equals("serving") ? serving(view.census()) : ready(view.census());
     }
 
     /** A lost disk, or a release that cannot run its groups, must stop a rolling update at its first host. */

@@ -28,7 +28,8 @@ record VersionRoute(VersionChanges versions, RequestHandler next) implements Req
         if (!request.method().equals("POST")) {
             return completedFuture(HttpResponse.methodNotAllowed(request, "POST"));
         }
+        String outcome = path.group(1).startsWith(VersionChanges.DRY_RUN) ? " can be confirmed\n" : " is in force\n";
         return CodedResponses.answered(() -> versions.confirm(path.group(1))
-                .thenApply(version -> HttpResponse.text("application version " + version + " is in force\n")));
+                .thenApply(version -> HttpResponse.text("application version " + version + outcome)));
     }
 }

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -74,7 +75,7 @@ public record BackupDirectory(Path path) {
             }
         }
         if (!Files.notExists(manifest())) {
-            compare(files.keySet(), listed());
+            compare(files.keySet(), listed(lines(), this::refusal));
         }
         if (files.isEmpty()) {
             throw new IOException("there is no file NAME" + SUFFIX + " in " + path);
@@ -96,15 +97,27 @@ public record BackupDirectory(Path path) {
         return Files.readAllLines(manifest(), StandardCharsets.ISO_8859_1);
     }
 
-    /** The lines of the manifest by their first word. */
-    private Map<String, String> listed() throws IOException {
-        List<String> lines = lines();
+    /** The names of the groups of a finished backup, given its directory or its manifest. Reads no other file. */
+    public static Set<String> groupsIn(Path backup) throws IOException {
+        Path file = Files.isDirectory(backup) ? new BackupDirectory(backup).manifest() : backup;
+        Function<String, IOException> refusal = reason -> new IOException("the groups of " + backup + " are unknown: "
+                + reason + ". Name the directory of a complete 'raftkit backup --all-groups'");
+        if (!Files.isRegularFile(file) || file.toString().endsWith(SUFFIX)) {
+            throw refusal.apply("there is no manifest");
+        }
+        return listed(Files.readAllLines(file, StandardCharsets.ISO_8859_1), refusal)
+                .keySet();
+    }
+
+    /** The lines of a manifest by their first word. */
+    private static Map<String, String> listed(List<String> lines, Function<String, IOException> refusal)
+            throws IOException {
         if (lines.equals(List.of(HEADER))) {
-            throw refusal("the backup was not finished, so groups may be missing");
+            throw refusal.apply("the backup was not finished, so groups may be missing");
         }
         int count = lines.size() - 2;
         if (count < 0 || !lines.get(0).equals(HEADER) || !lines.get(count + 1).equals(END + count)) {
-            throw refusal("its manifest is damaged, or of a later version of RaftKit");
+            throw refusal.apply("its manifest is damaged, or of a later version of RaftKit");
         }
         Map<String, String> listed = new TreeMap<>();
         lines.subList(1, count + 1).forEach(line -> listed.put(line.split(" ", 2)[0], line));

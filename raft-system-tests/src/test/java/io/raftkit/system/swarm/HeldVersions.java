@@ -3,14 +3,22 @@ package io.raftkit.system.swarm;
 import io.raftkit.GroupBuilder;
 import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
+import io.raftkit.model.NodeId;
 import io.raftkit.testkit.simulation.environment.Draw;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** All nodes have {@code holdVersion}. Version 2 replaces version 1 only after its confirmation, and then does so. */
 final class HeldVersions extends Feature {
-    private final Set<Group> hadFirstVersion = new HashSet<>();
+    private final Set<Group> needConfirmation = new HashSet<>();
+    private final Set<Group> activated = new HashSet<>();
+
+    /** Each group that hosts have ever had, with the replicas that ran with version 1 active when it was created. */
+    private final Map<Group, List<Replica>> olderReplicas = new LinkedHashMap<>();
 
     HeldVersions(Swarm swarm) {
         super(swarm);
@@ -24,6 +32,40 @@ final class HeldVersions extends Feature {
     @Override
     void configure(GroupBuilder builder) {
         builder.holdVersion(true);
+        for (Group group : swarm.world().groups()) {
+            olderReplicas.computeIfAbsent(group, created -> replicasAtFirstVersion());
+            requireHeld(group);
+        }
+    }
+
+    private List<Replica> replicasAtFirstVersion() {
+        return swarm.world().groups().stream()
+                .filter(group -> group.levels().application() == 1)
+                .flatMap(group -> swarm.members(group).stream())
+                .filter(HeldVersions::isAtFirstVersion)
+                .toList();
+    }
+
+    private static boolean isAtFirstVersion(Replica replica) {
+        return replica.isMember()
+                && replica.node()
+                        .map(node -> node.status().configuration())
+                        .filter(known ->
+                                known.concerns(replica.id()) && known.levels().application() == 1)
+                        .isPresent();
+    }
+
+    /** Whether each host of a group has held an older one throughout, and no other group has ended the way back. */
+    private boolean wasCreatedDuringHold(Group group) {
+        List<NodeId> holding = olderReplicas.getOrDefault(group, List.of()).stream()
+                .filter(HeldVersions::isAtFirstVersion)
+                .map(Replica::id)
+                .toList();
+        return !holding.isEmpty()
+                && holding.containsAll(group.servers())
+                && olderReplicas.keySet().stream()
+                        .filter(other -> !other.equals(group))
+                        .allMatch(other -> other.levels().application() < 2);
     }
 
     @Override
@@ -39,10 +81,14 @@ final class HeldVersions extends Feature {
     private void requireHeld(Group group) {
         int active = group.levels().application();
         if (active == 1) {
-            hadFirstVersion.add(group);
+            needConfirmation.add(group);
+        }
+        // Judged once, because the group may move to other hosts afterwards.
+        if (active >= 2 && activated.add(group) && wasCreatedDuringHold(group)) {
+            needConfirmation.add(group);
         }
         group.expect(
-                active < 2 || !hadFirstVersion.contains(group) || swarm.operator.versions.mayBeConfirmed(group),
+                active < 2 || !needConfirmation.contains(group) || swarm.operator.versions.mayBeConfirmed(group),
                 "Held Versions Wait",
                 () -> "version 2 is active without a confirmation");
     }

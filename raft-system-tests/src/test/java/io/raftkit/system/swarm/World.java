@@ -1,10 +1,12 @@
 package io.raftkit.system.swarm;
 
+import io.raftkit.RaftHost;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.testkit.simulation.environment.Machines;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** A simulated cluster of standalone nodes, or a deployment of hosts, as features see it. */
@@ -19,6 +21,11 @@ public interface World {
 
     /** The group to which the replica with this name on a machine belongs. It may have been deleted since. */
     Group groupOn(NodeId machine, GroupId name);
+
+    /** The host on a machine; empty if it cannot act, or the nodes are standalone. */
+    default Optional<RaftHost> host(NodeId machine) {
+        return Optional.empty();
+    }
 
     /** Stops the process of a machine gracefully, if it is up. */
     void stop(NodeId machine);

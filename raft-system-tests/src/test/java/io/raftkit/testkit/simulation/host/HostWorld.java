@@ -1,5 +1,6 @@
 package io.raftkit.testkit.simulation.host;
 
+import io.raftkit.RaftHost;
 import io.raftkit.RaftNode;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
@@ -51,6 +52,13 @@ public final class HostWorld implements World {
     public Group groupOn(NodeId machine, GroupId name) {
         return new HostedGroup(
                 machines, deployment.host(machine).replicas().existing(name).group());
+    }
+
+    @Override
+    public Optional<RaftHost> host(NodeId machine) {
+        return Optional.of(deployment.host(machine))
+                .filter(SimulatedHost::isActive)
+                .map(SimulatedHost::raft);
     }
 
     @Override

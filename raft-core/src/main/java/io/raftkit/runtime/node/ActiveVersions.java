@@ -1,0 +1,33 @@
+package io.raftkit.runtime.node;
+
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Levels;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The application version to which a host with {@code holdVersion} can roll back: the highest that is active in one of
+ * its groups. Groups that run different versions count as different applications. Thread-safe.
+ */
+public final class ActiveVersions {
+    private final Map<Integer, Integer> byOwnVersion = new ConcurrentHashMap<>();
+
+    /** Ignores a group that has no levels yet, and the old configurations that a joining replica receives. */
+    public void record(NodeSettings node, Configuration configuration) {
+        Levels active = configuration.levels();
+        if (isHeldOnHost(node) && !active.equals(Levels.NONE) && configuration.concerns(node.self())) {
+            byOwnVersion.merge(node.levels().application(), active.application(), Math::max);
+        }
+    }
+
+    /** The highest version with which this node's group can begin without preventing a rollback. */
+    public int ofNewGroup(NodeSettings node) {
+        int own = node.levels().application();
+        return byOwnVersion.getOrDefault(own, own);
+    }
+
+    /** Standalone nodes all have {@link Hosting#LONE}, and must not affect each other. */
+    private static boolean isHeldOnHost(NodeSettings node) {
+        return node.holdsVersion() && node.limits().isShared();
+    }
+}
