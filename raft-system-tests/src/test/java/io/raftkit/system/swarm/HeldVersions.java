@@ -5,6 +5,8 @@ import io.raftkit.RaftNode;
 import io.raftkit.RaftNodeBuilder;
 import io.raftkit.model.NodeId;
 import io.raftkit.testkit.simulation.environment.Draw;
+import io.raftkit.testkit.simulation.environment.Machine;
+import io.raftkit.testkit.simulation.host.HostWorld;
 import io.raftkit.testkit.simulation.observation.FaultKind;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -76,6 +78,20 @@ final class HeldVersions extends Feature {
                 FaultKind.REQUEST,
                 "is asked to confirm version 2",
                 (replica, node) -> confirm(replica.group, node));
+        if (swarm.world() instanceof HostWorld hosts) {
+            during(4, () -> createDuringHold(hosts));
+        }
+    }
+
+    /** Completes a rollout that has begun, and creates a group. Random faults rarely do so before a confirmation. */
+    private void createDuringHold(HostWorld hosts) {
+        List<NodeId> all = hosts.machines().all().stream().map(Machine::id).toList();
+        if (activated.isEmpty() && all.stream().anyMatch(host -> application.versionOn(host) == 2)) {
+            swarm.inject(FaultKind.REQUEST, "all hosts get version 2, and a new group", () -> {
+                all.forEach(host -> swarm.operator.versions.install(host, 2));
+                anyOf(hosts.groups()).ifPresent(hosts::recreate);
+            });
+        }
     }
 
     private void requireHeld(Group group) {

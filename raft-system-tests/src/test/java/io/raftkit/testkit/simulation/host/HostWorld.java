@@ -54,6 +54,14 @@ public final class HostWorld implements World {
                 machines, deployment.host(machine).replicas().existing(name).group());
     }
 
+    /** Deletes a group and creates another of that name, if the operator can do so now. */
+    public void recreate(Group group) {
+        SimulatedGroup old = ((HostedGroup) group).group();
+        if (machines.operator().canRecreate(old, host -> !host.isActive())) {
+            machines.operator().recreate(old);
+        }
+    }
+
     @Override
     public Optional<RaftHost> host(NodeId machine) {
         return Optional.of(deployment.host(machine))
