@@ -128,7 +128,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
         return requests.confirmVersion(version, false).thenAccept(inForce -> {});
     }
 
-    /** Fails if {@link #confirmVersion} would be refused, and changes nothing. Check all groups before you confirm one. */
+    /** Fails if {@link #confirmVersion} would be refused, and changes nothing. Use it to check all groups first. */
     public CompletableFuture<Void> checkVersion(int version) {
         return requests.confirmVersion(version, true).thenAccept(checked -> {});
     }
