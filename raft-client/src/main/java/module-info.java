@@ -22,4 +22,7 @@ module io.raftkit.client {
     exports io.raftkit.client.jobs to
             io.raftkit.cli,
             io.raftkit.server;
+    exports io.raftkit.client.verdict to
+            io.raftkit.cli,
+            io.raftkit.server;
 }

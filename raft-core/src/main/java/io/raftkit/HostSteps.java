@@ -69,6 +69,7 @@ final class HostSteps extends LocalHost {
                         health.isLive() ? status : null,
                         health.reason(),
                         status.configuration().clusterId())
+                .withCause(health.cause())
                 .withFirstMembers(firstMembers(group))
                 .asSpare(replica.node().monitor().isSpareIn(status.configuration()))
                 .asMoving(placement.isMoving(group))

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,7 +52,8 @@ class CanStopIT {
                     .http(http.get(i))
                     .clients(clients.get(i));
             servers.add((isHost
-                            ? builder.groups(group -> group.stateMachine(new Counter()))
+                            ? builder.set("zone", i == 0 ? "east" : "west")
+                                    .groups(group -> group.stateMachine(new Counter()))
                             : builder.stateMachine(new Counter()))
                     .start());
             if (isHost) {
@@ -97,6 +99,9 @@ class CanStopIT {
         awaitTolerated(1);
         await(0, "n3 can stop", "status --can-stop n3");
         await(1, "n9 is not ", "status --can-stop n9");
+        if (isHost) {
+            await(0, "zone west has the majority of group a", "status");
+        }
 
         servers.remove(2).close();
 
@@ -117,5 +122,29 @@ class CanStopIT {
         servers.remove(1).close();
 
         await(1, "has no healthy majority", "status");
+    }
+
+    @Test
+    void anEmptiedServerRefersToTheOthers() {
+        start(false);
+        awaitTolerated(1);
+        servers.remove(0).close();
+        servers.add(RaftServer.builder()
+                .id("n1")
+                .members(members)
+                .directory(directory.resolve("empty"))
+                .set("segmentBytes", "256KiB")
+                .http(http.get(0))
+                .clients(clients.get(0))
+                .stateMachine(new Counter())
+                .start());
+
+        for (String command : List.of("status", "status --can-stop n2", "member list")) {
+            Tool tool = Tool.run((Object[]) (command + " --server=" + http.get(0)).split(" ", -1));
+            assertThat(tool.output()).contains("ask another").doesNotContain("no healthy majority");
+            assertThat(tool.exitCode()).isOne();
+        }
+        String all = "--client=n1=%s,n2=%s,n3=%s".formatted(clients.get(0), clients.get(1), clients.get(2));
+        Eventually.holds("the verdict", () -> Tool.run("status", all).output().contains("tolerates 0"));
     }
 }

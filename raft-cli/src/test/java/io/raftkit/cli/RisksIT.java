@@ -95,7 +95,7 @@ class RisksIT {
 
             text.mend();
             node.snapshot().join();
-            awaitStatus(0, "(version_held: see --json)");
+            awaitStatus(0, "from becoming active (version_held: see --json)");
         }
     }
 

@@ -4,10 +4,12 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
+import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ServerRole;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastTerm the term of its last entry; 0 if it does not run
  * @param isSpare whether it is a learner that gets no vote for now
  * @param isMoving whether its host has begun a move of the group that has not ended, or is the target of one
+ * @param cause the cause of its health in lower case; empty if the host does not tell
+ * @param isOutvoted whether a majority has another state
  */
 public record ReplicaFacts(
         GroupId group,
@@ -31,17 +35,20 @@ public record ReplicaFacts(
         List<Endpoint> firstMembers,
         long lastTerm,
         boolean isSpare,
-        boolean isMoving) {
+        boolean isMoving,
+        String cause,
+        boolean isOutvoted) {
     /** With this, the facts of 10,000 failed replicas fit into a frame. */
     private static final int MAX_PROBLEM_CHARACTERS = 400;
 
     public ReplicaFacts {
+        isOutvoted |= saysOutvoted(problem);
         problem = problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARACTERS));
     }
 
     public ReplicaFacts(
             GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem, ClusterId cluster) {
-        this(group, incarnation, status, problem, cluster, List.of(), 0, false, false);
+        this(group, incarnation, status, problem, cluster, List.of(), 0, false, false, "", false);
     }
 
     public ReplicaFacts(GroupId group, Incarnation incarnation, @Nullable NodeStatus status, String problem) {
@@ -53,23 +60,78 @@ public record ReplicaFacts(
                 status == null ? ClusterId.NONE : status.configuration().clusterId());
     }
 
+    /** Whether the reason of a node's health says that this node is outvoted. Releases since 0.4.0 use these words. */
+    public static boolean saysOutvoted(String reason) {
+        return reason.contains(" is outvoted, so it is not ready");
+    }
+
+    public ReplicaFacts withCause(NodeHealth.Cause value) {
+        String label = value.name().toLowerCase(Locale.ROOT);
+        return new ReplicaFacts(
+                group,
+                incarnation,
+                status,
+                problem,
+                cluster,
+                firstMembers,
+                lastTerm,
+                isSpare,
+                isMoving,
+                label,
+                isOutvoted);
+    }
+
     public ReplicaFacts withLastTerm(long term) {
-        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, term, isSpare, isMoving);
+        return new ReplicaFacts(
+                group, incarnation, status, problem, cluster, firstMembers, term, isSpare, isMoving, cause, isOutvoted);
     }
 
     public ReplicaFacts asSpare(boolean value) {
-        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, lastTerm, value, isMoving);
+        return new ReplicaFacts(
+                group,
+                incarnation,
+                status,
+                problem,
+                cluster,
+                firstMembers,
+                lastTerm,
+                value,
+                isMoving,
+                cause,
+                isOutvoted);
     }
 
     public ReplicaFacts asMoving(boolean value) {
-        return new ReplicaFacts(group, incarnation, status, problem, cluster, firstMembers, lastTerm, isSpare, value);
+        return new ReplicaFacts(
+                group,
+                incarnation,
+                status,
+                problem,
+                cluster,
+                firstMembers,
+                lastTerm,
+                isSpare,
+                value,
+                cause,
+                isOutvoted);
     }
 
     /** Keeps the members only while the group has not begun. */
     public ReplicaFacts withFirstMembers(List<Endpoint> first) {
         return status == null || !members().isEmpty()
                 ? this
-                : new ReplicaFacts(group, incarnation, status, problem, cluster, first, lastTerm, isSpare, isMoving);
+                : new ReplicaFacts(
+                        group,
+                        incarnation,
+                        status,
+                        problem,
+                        cluster,
+                        first,
+                        lastTerm,
+                        isSpare,
+                        isMoving,
+                        cause,
+                        isOutvoted);
     }
 
     /** The sorted members that it knows; none if it does not run. */

@@ -22,6 +22,7 @@ import io.raftkit.server.setup.ServerPlan;
 import io.raftkit.transport.netty.HostPort;
 import io.raftkit.transport.netty.NettyTransport;
 import io.raftkit.transport.netty.TlsOptions;
+import io.raftkit.transport.netty.tls.HttpsTrust;
 import io.raftkit.transport.netty.tls.TlsSecurity;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -136,10 +137,19 @@ final class Ports implements AutoCloseable {
         if (present != null) {
             return present;
         }
-        OtherServers others = new OtherServers(plan, this::advertisedBy, https == null ? null : https.httpsTrust());
+        OtherServers others = new OtherServers(plan, this::advertisedBy, https != null, this::httpsTrust);
         present = served.routes(measure(), others);
         routes = present;
         return present;
+    }
+
+    /** A server without HTTPS needs this only when another server has it. */
+    private synchronized Optional<HttpsTrust> httpsTrust() {
+        TlsOptions tls = spec.security().peers().tls();
+        if (https == null && tls != null && isOpen) {
+            https = (TlsSecurity) tls.secure(spec.id(), HANDSHAKE_LIMIT);
+        }
+        return Optional.ofNullable(https).map(TlsSecurity::httpsTrust);
     }
 
     /** The HTTP address that another server has advertised, if it is connected. */

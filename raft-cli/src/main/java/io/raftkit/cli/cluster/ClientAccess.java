@@ -79,19 +79,37 @@ final class ClientAccess implements ClusterAccess {
      * The leader's status, because other servers may lack the last change; any server's if the leader does not answer.
      */
     private NodeStatus status() throws IOException {
-        NodeStatus any = get(administration.status());
+        NodeStatus any = statusWithMembers();
         NodeId leader = any.leader();
         if (leader == null
                 || any.isLeader()
                 || known().stream().map(Endpoint::id).noneMatch(leader::equals)) {
             return any;
         }
+        return statusOf(leader, any).join();
+    }
+
+    private CompletableFuture<NodeStatus> statusOf(NodeId server, NodeStatus fallback) {
         return administration
-                .report(leader)
+                .report(server)
                 .thenApply(ServerReport::status)
                 .orTimeout(LEADER_SECONDS, TimeUnit.SECONDS)
-                .exceptionally(failure -> any)
-                .join();
+                .exceptionally(failure -> fallback);
+    }
+
+    /** An emptied server knows no members, so the others are asked too. */
+    private NodeStatus statusWithMembers() throws IOException {
+        NodeStatus any = get(administration.status());
+        if (!any.configuration().members().isEmpty()) {
+            return any;
+        }
+        List<CompletableFuture<NodeStatus>> all =
+                known().stream().map(server -> statusOf(server.id(), any)).toList();
+        return all.stream()
+                .map(CompletableFuture::join)
+                .filter(status -> !status.configuration().members().isEmpty())
+                .findFirst()
+                .orElse(any);
     }
 
     @Override

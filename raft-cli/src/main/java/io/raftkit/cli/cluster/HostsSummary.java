@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
+import io.raftkit.client.verdict.Verdict;
 import io.raftkit.deployment.HostFacts;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.NodeId;
@@ -11,7 +12,6 @@ import io.raftkit.model.Risk;
 import io.raftkit.model.ServerRole;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,17 +54,18 @@ final class HostsSummary {
         List<Risk> allRisks = survey.hosts().values().stream()
                 .flatMap(host -> host.context().risks().stream())
                 .toList();
-        WorkingVoters.of(survey).entrySet().stream()
-                .min(Comparator.comparingInt(each -> each.getValue().toleratedFailures()))
-                .ifPresent(weakest -> {
-                    int least = weakest.getValue().toleratedFailures();
-                    document.put("toleratedFailures", least);
-                    hosts.annotate("  (the weakest, " + weakest.getKey() + ", " + WorkingVoters.text(least) + ")");
-                });
+        Map<String, Verdict> verdicts = survey.verdicts();
+        Verdict.weakest(verdicts).ifPresent(weakest -> {
+            StatusCommand.put(weakest.getValue(), document);
+            hosts.annotate("  (the weakest, " + weakest.getKey() + ", "
+                    + weakest.getValue().text() + ")");
+        });
+        List<String> zones = majoritiesInOneZone(deployment, document);
         hosts.annotate(VersionSummary.ofHosts(document.path("hosts")) + RiskSummary.note(allRisks));
         document.set("troubled", json(deployment, troubled));
         options.print(document, hosts);
         placement(survey).forEach(options::progress);
+        zones.forEach(options::progress);
         options.progress("");
         options.progress(count(deployment.groupNames().size(), "group") + ", "
                 + (troubled.isEmpty()
@@ -90,7 +91,27 @@ final class HostsSummary {
         return lost.check(survey, options)
                 && troubled.isEmpty()
                 && degraded == 0
+                && verdicts.values().stream().noneMatch(Verdict::isAlarm)
                 && (ignoresRisks || !RiskSummary.hasAlarm(allRisks));
+    }
+
+    /** Adds these groups to the document, and returns a line for each zone. No alarm: there may be too few zones. */
+    private static List<String> majoritiesInOneZone(Deployment deployment, ObjectNode document) {
+        Map<String, List<String>> byZone = new TreeMap<>();
+        for (SurveyedGroup group : deployment.groups()) {
+            Verdict.majorityZone(group.configuration().voters(), deployment.survey()::zoneOf)
+                    .ifPresent(zone -> byZone.computeIfAbsent(zone, any -> new ArrayList<>())
+                            .add(group.name().value()));
+        }
+        if (!byZone.isEmpty()) {
+            document.set("majorityInZone", Cluster.JSON.valueToTree(byZone));
+        }
+        List<String> lines = new ArrayList<>();
+        byZone.forEach(
+                (zone, groups) -> lines.add("warning: zone " + zone + " has the majority of group " + groups.get(0)
+                        + (groups.size() == 1 ? "" : " and " + (groups.size() - 1) + " more")
+                        + ". To survive the loss of a zone, run 'raftkit host fill' for a host in a further zone"));
+        return lines;
     }
 
     /** The zones, if any host names one, and the drained hosts. */

@@ -32,6 +32,8 @@ import java.util.stream.Stream;
 
 /** The hosts whose HTTP ports were found in one search, and through them the others. Never changed afterwards. */
 final class HttpSurvey {
+    private static final String NEEDS_HTTPS = "this port uses TLS";
+
     private static final String NO_HTTP = "its HTTP address is not known";
 
     private final Map<NodeId, HttpAccess> servers = new LinkedHashMap<>();
@@ -137,6 +139,11 @@ final class HttpSurvey {
         if (answers.isEmpty()) {
             throw new IOException(String.join("; ", failures.values()));
         }
+        failures.forEach((id, reason) -> {
+            if (reason.contains(NEEDS_HTTPS)) {
+                forwardedFacts(id).ifPresent(answers::add);
+            }
+        });
         Survey direct = Survey.of(answers, failures);
         HttpAccess relay = relay().orElse(null);
         if (direct.silent().isEmpty() || relay == null) {
@@ -150,6 +157,16 @@ final class HttpSurvey {
             failures.replaceAll((id, reason) -> both(reason, ErrorText.of(e)));
         }
         return Survey.of(answers, failures);
+    }
+
+    /** While HTTPS is being enabled, the first server can still ask the hosts that have it, because it trusts them. */
+    private Optional<HostFacts> forwardedFacts(NodeId id) {
+        try {
+            HttpAccess first = servers.values().iterator().next();
+            return Optional.of(DeploymentText.facts(Bytes.utf8(first.send("GET", "/ui/hosts/" + id + "?facts", ""))));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty(); // the first reason stands
+        }
     }
 
     private static String both(String overHttp, String atClientPort) {

@@ -47,6 +47,9 @@ public final class MemberCommand {
         try (ClusterAccess cluster = of.connect()) {
             members = cluster.members();
         }
+        if (members.members().isEmpty()) {
+            throw new IOException("this server knows no members, because it is new or has lost its data: ask another");
+        }
         Table table = new Table("NODE", "ADDRESS", "SUFFRAGE", "LEADER");
         for (Member member : members.members()) {
             table.add(

@@ -45,14 +45,17 @@ final class RiskSummary {
 
     /** The kinds that are no alarm go into the heading: scripts expect an empty column of problems with them. */
     static String note(List<Risk> risks) {
-        String kinds = risks.stream()
+        return risks.stream()
                 .map(Risk::kind)
                 .filter(kind -> !kind.isAlarm())
                 .distinct()
                 .sorted()
-                .map(Risk.Kind::label)
-                .collect(Collectors.joining(", "));
-        return kinds.isEmpty() ? "" : " (" + kinds + ": see --json)";
+                .map(kind -> "  Note: "
+                        + (kind == Risk.Kind.VERSION_HELD
+                                ? "a member keeps a newer version from becoming active"
+                                : "the setup is unsafe for production")
+                        + " (" + kind.label() + ": see --json)")
+                .collect(Collectors.joining());
     }
 
     static boolean hasAlarm(List<Risk> risks) {

@@ -4,15 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.client.ServerReport;
 import io.raftkit.client.ServerVersions;
+import io.raftkit.client.verdict.NodeViews;
+import io.raftkit.client.verdict.Verdict;
 import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -149,12 +154,21 @@ public record ServerView(
         return Optional.ofNullable(details).map(Details::release);
     }
 
-    /** The application version in force; 0 if the server names none. */
-    int versionInForce() {
-        return Optional.ofNullable(details)
-                .map(Details::inForce)
-                .map(InForce::application)
-                .orElse(0);
+    static NodeViews views(Map<String, ServerView> servers) {
+        Map<String, Map<?, ?>> views = new TreeMap<>();
+        servers.forEach((id, server) -> {
+            if (server.isRunning()) {
+                views.put(id, Cluster.JSON.convertValue(server.json(), Map.class));
+            }
+        });
+        return new NodeViews(views);
+    }
+
+    static Verdict verdict(Map<String, ServerView> servers, Members members) {
+        NodeViews views = views(servers);
+        return MixedClusters.among(servers).isPresent()
+                ? views.unknown("the servers belong to different clusters")
+                : views.verdict(new Configuration(ClusterId.NONE, members.members(), members.replacing(), 0));
     }
 
     Log log() {

@@ -2,11 +2,14 @@ package io.raftkit.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkit.cli.terminal.Output;
+import io.raftkit.client.verdict.NodeViews;
+import io.raftkit.client.verdict.Verdict;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.Risk;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -60,7 +63,8 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--can-stop",
             paramLabel = "ID",
-            description = "Only check that each group keeps a majority of healthy voters without this server.")
+            description = "Only check that each group keeps a majority of healthy voters without this server,"
+                    + " and that no other member is outvoted.")
     private @Nullable NodeId stopped;
 
     @Spec
@@ -125,14 +129,18 @@ public final class StatusCommand implements Callable<Integer> {
 
     private boolean show(ClusterAccess servers) throws IOException {
         Map<String, ServerView> nodes = servers.servers();
-        Optional<Integer> tolerated = WorkingVoters.toleratedFailures(servers, nodes);
+        NodeViews views = ServerView.views(nodes);
         Table table = new Table("NODE", "ROLE", "TERM", "COMMITTED", "APPLIED", "CONNECTED TO", "PROBLEM");
         ObjectNode document = Cluster.JSON.createObjectNode();
-        VersionHolds holds = new VersionHolds(nodes);
+        Verdict verdict = judge(servers, nodes, table);
         nodes.forEach((id, view) -> {
             ObjectNode member = view.json();
-            holds.label(view).ifPresent(reason -> member.put("holdsBackVersion", reason));
-            tolerated.filter(count -> view.isRunning()).ifPresent(count -> member.put("toleratedFailures", count));
+            views.hold(id)
+                    .ifPresent(
+                            hold -> member.put("holdsBackVersion", hold.name().toLowerCase(Locale.ROOT)));
+            if (view.isRunning()) {
+                put(verdict, member);
+            }
             document.set(id, member);
             table.add(
                     id,
@@ -143,21 +151,49 @@ public final class StatusCommand implements Callable<Integer> {
                     String.join(", ", view.connected()),
                     RiskSummary.problem(view.reason(), view.risks()));
         });
-        String basis = WorkingVoters.areSecondHand(nodes) ? ", judged by connections" : "";
-        tolerated.ifPresent(count -> table.annotate("  (" + WorkingVoters.text(count) + basis + ")"));
         table.annotate(VersionSummary.ofNodes(document) + RiskSummary.note(risks(nodes)));
         cluster.print(document, table);
-        if (!cluster.isJson()) {
-            holds.table().ifPresent(this::note);
+        if (!cluster.isJson() && views.isUpgrading()) {
+            note(holds(nodes, views));
         }
-        if (WorkingVoters.areSecondHand(nodes) && !cluster.isJson()) {
+        if (nodes.values().stream().anyMatch(view -> view.seenBy() != null) && !cluster.isJson()) {
             cluster.out()
                     .println("Members without a term are connected, but were not asked: their HTTP is on loopback.");
             cluster.out().println("To see their problems, run this on their machines, or use --client.");
         }
         return isOneCluster(nodes)
-                && nodes.values().stream().anyMatch(view -> "leader".equals(view.role()))
-                && isAcceptable(nodes);
+                && verdict.hasLeader()
+                && isAcceptable(nodes)
+                && (ignoresProblems || !verdict.isAlarm());
+    }
+
+    /** Adds the verdict to the heading. The table must appear even if the list of members cannot be read. */
+    private static Verdict judge(ClusterAccess servers, Map<String, ServerView> nodes, Table table) {
+        try {
+            Verdict verdict = ServerView.verdict(nodes, servers.members());
+            table.annotate((verdict.kind() == Verdict.Kind.UNKNOWN ? "  (the cluster " : "  (") + verdict.text() + ")");
+            return verdict;
+        } catch (IOException e) {
+            return ServerView.views(nodes).unknown("the list of members cannot be read");
+        }
+    }
+
+    static void put(Verdict verdict, ObjectNode document) {
+        document.put("verdict", verdict.kind().name().toLowerCase(Locale.ROOT));
+        verdict.toleratedFailures().ifPresent(count -> document.put("toleratedFailures", count));
+    }
+
+    private static Table holds(Map<String, ServerView> nodes, NodeViews views) {
+        Table table = new Table("NODE", "RUNS", "IN FORCE", "HOLDS BACK APPLICATION VERSION " + views.newestVersion());
+        nodes.forEach((id, view) -> table.add(
+                id,
+                view.release()
+                        .map(ServerView.Release::application)
+                        .map(Object::toString)
+                        .orElse("?"),
+                views.activeVersion(),
+                views.hold(id).map(NodeViews.Hold::text).orElse("no")));
+        return table;
     }
 
     /** Not on standard output, whose lines scripts count, also during an upgrade. */

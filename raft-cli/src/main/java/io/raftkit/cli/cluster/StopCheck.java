@@ -1,17 +1,16 @@
 package io.raftkit.cli.cluster;
 
 import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.verdict.Verdict;
 import io.raftkit.model.NodeId;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
 
-/** Decides {@code status --can-stop}. Each check fails with the reason unless all majorities would remain. */
+/** Asks the servers for {@code status --can-stop}, and fails with the objection of their {@link Verdict}. */
 final class StopCheck {
-    private static final int MAX_NAMED = 10;
     private static final int CATCH_UP_MILLIS = 500;
 
     /** A replica's health names its lag after at most four election timeouts, of 1 s by default. */
@@ -19,7 +18,7 @@ final class StopCheck {
 
     /** Asks the servers. */
     interface Sample {
-        Map<String, WorkingVoters> take() throws IOException;
+        Map<String, Verdict> take() throws IOException;
     }
 
     /** Lets time pass between two samples. */
@@ -31,11 +30,15 @@ final class StopCheck {
 
     static void ofCluster(ClusterAccess cluster, NodeId id) throws IOException, InterruptedException {
         check(id, TimeUnit.MILLISECONDS::sleep, () -> {
-            WorkingVoters voters = WorkingVoters.of(cluster, cluster.servers());
-            if (!voters.configuration().concerns(id)) {
+            Map<String, ServerView> servers = cluster.servers();
+            Verdict verdict = ServerView.verdict(servers, cluster.members());
+            if (verdict.kind() == Verdict.Kind.UNKNOWN) {
+                throw new IOException("do not stop " + id + ": the cluster " + verdict.text());
+            }
+            if (!verdict.configuration().concerns(id)) {
                 throw new IOException(id + " is not a member: see 'raftkit member list'");
             }
-            return Map.of("the cluster", voters);
+            return Map.of("the cluster", verdict);
         });
     }
 
@@ -46,7 +49,7 @@ final class StopCheck {
                 throw new IOException("host " + id + " is not known: see 'raftkit status'");
             }
             lost.requireComplete(survey, "all groups must be checked before " + id + " stops");
-            return WorkingVoters.of(survey);
+            return survey.verdicts();
         });
     }
 
@@ -55,37 +58,29 @@ final class StopCheck {
      * indexes, the majority must be healthy now, and still when a lag would show.
      */
     static void check(NodeId id, Pause pause, Sample sample) throws IOException, InterruptedException {
-        Map<String, WorkingVoters> first = sample.take();
-        ToLongBiFunction<String, WorkingVoters> committed = (name, voters) -> {
-            long earlier = first.getOrDefault(name, voters).committed();
-            return earlier > 0 ? earlier : voters.committed();
-        };
-        boolean mayHideLag = first.values().stream().anyMatch(voters -> voters.mayHideLag(id));
-        if (!mayHideLag && objections(id, first, committed).isEmpty()) {
+        Map<String, Verdict> first = sample.take();
+        boolean mayHideLag = first.values().stream().anyMatch(verdict -> verdict.mayHideLag(id));
+        if (mayHideLag) {
+            requireNoObjection(id, first, name -> 0);
+        } else if (Verdict.objectionToStop(id, first, name -> committed(first, name))
+                .isEmpty()) {
             return;
         }
-        if (mayHideLag) {
-            requireNone(id, objections(id, first, (name, voters) -> 0));
-        }
         pause.take(mayHideLag ? HEALTH_MILLIS : CATCH_UP_MILLIS);
-        requireNone(id, objections(id, sample.take(), committed));
+        Map<String, Verdict> second = sample.take();
+        requireNoObjection(id, second, name -> committed(committed(first, name) > 0 ? first : second, name));
     }
 
-    private static void requireNone(NodeId id, List<String> objections) throws IOException {
-        if (!objections.isEmpty()) {
-            int named = Math.min(objections.size(), MAX_NAMED);
-            throw new IOException("do not stop " + id + ": no majority would remain in "
-                    + String.join(", ", objections.subList(0, named))
-                    + (named < objections.size() ? " and " + (objections.size() - named) + " more" : "")
-                    + ". See 'raftkit status'");
+    private static long committed(Map<String, Verdict> groups, String name) {
+        Verdict verdict = groups.get(name);
+        return verdict == null ? 0 : verdict.committed();
+    }
+
+    private static void requireNoObjection(NodeId id, Map<String, Verdict> groups, ToLongFunction<String> index)
+            throws IOException {
+        Optional<String> objection = Verdict.objectionToStop(id, groups, index);
+        if (objection.isPresent()) {
+            throw new IOException("do not stop " + id + ": " + objection.get() + ". See 'raftkit status'");
         }
-    }
-
-    private static List<String> objections(
-            NodeId id, Map<String, WorkingVoters> now, ToLongBiFunction<String, WorkingVoters> index) {
-        List<String> objections = new ArrayList<>();
-        now.forEach((name, voters) -> voters.objectionToStop(id, index.applyAsLong(name, voters))
-                .ifPresent(reason -> objections.add(name + " (" + reason + ")")));
-        return objections;
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkit.client.jobs;
 
+import io.raftkit.client.verdict.Verdict;
 import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.ClusterId;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -77,6 +79,29 @@ public record Survey(SortedMap<NodeId, HostFacts> hosts, SortedMap<NodeId, Strin
             owners.get(0).replicas().put(host, replica);
         }
         return owners.size() == 1;
+    }
+
+    /** The verdict of each group that no other has superseded, by names such as {@code group orders}. */
+    public Map<String, Verdict> verdicts() {
+        Map<String, Verdict> all = new TreeMap<>();
+        for (List<SurveyedGroup> named : groups().stream()
+                .collect(Collectors.groupingBy(SurveyedGroup::name))
+                .values()) {
+            List<SurveyedGroup> current = named.stream()
+                    .filter(group -> !group.isSupersededAmong(named))
+                    .toList();
+            for (SurveyedGroup group : current) {
+                String cluster = current.size() == 1 ? "" : " (cluster " + group.cluster() + ")";
+                all.put("group " + group.name() + cluster, group.verdict(this));
+            }
+        }
+        return all;
+    }
+
+    /** The zone of a host; empty if it names none, or has not answered. */
+    public String zoneOf(NodeId host) {
+        HostFacts facts = hosts.get(host);
+        return facts == null ? "" : facts.zone();
     }
 
     /** Why groups may be missing, apart from those that are only on the hosts that are known to be lost. */

@@ -1,5 +1,8 @@
 package io.raftkit.client.jobs;
 
+import io.raftkit.client.verdict.Report;
+import io.raftkit.client.verdict.Verdict;
+import io.raftkit.deployment.HostFacts;
 import io.raftkit.deployment.Lineage;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.ClusterId;
@@ -8,11 +11,14 @@ import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
+import io.raftkit.model.ServerRole;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -106,5 +112,48 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
     public boolean hasSpareOn(NodeId host) {
         ReplicaFacts replica = replicas.get(host);
         return replica != null && replica.isSpare() && replica.problem().isEmpty();
+    }
+
+    /** Judges this group of the survey. */
+    public Verdict verdict(Survey survey) {
+        Map<NodeId, Report> reports = new TreeMap<>();
+        members().stream().filter(survey.hosts()::containsKey).forEach(id -> reports.put(id, Report.STOPPED));
+        replicas.forEach((id, replica) -> reports.put(
+                id, report(replica, Objects.requireNonNull(survey.hosts().get(id)))));
+        return Verdict.of(withSuffrages(), reports, survey.silent().isEmpty());
+    }
+
+    private static Report report(ReplicaFacts replica, HostFacts host) {
+        NodeStatus status = replica.status();
+        return status == null
+                ? Report.STOPPED
+                : new Report(
+                        Report.State.of(replica.is(ServerRole.NEWCOMER), replica.cause(), replica.problem()),
+                        replica.isOutvoted(),
+                        status.leader(),
+                        status.term(),
+                        status.commitIndex(),
+                        status.lastApplied(),
+                        other -> !host.context().unconnected().contains(other));
+    }
+
+    /** A host before 0.4.0 names neither the cluster nor the suffrages, so each replica's own role counts. */
+    private Configuration withSuffrages() {
+        Configuration named = configuration();
+        if (!named.clusterId().equals(ClusterId.NONE)) {
+            return named;
+        }
+        return new Configuration(
+                ClusterId.NONE,
+                named.members().stream()
+                        .filter(member -> !isHealthyLearner(member.id()))
+                        .toList());
+    }
+
+    private boolean isHealthyLearner(NodeId host) {
+        ReplicaFacts replica = replicas.get(host);
+        return replica != null
+                && replica.is(ServerRole.LEARNER)
+                && replica.problem().isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.raftkit.server.routes.OtherServers;
 import io.raftkit.transport.netty.tls.TlsSecurity;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.List;
 /** Starts TLS on a connection. A client that speaks plain HTTP gets an answer that it can show, and nothing else. */
 final class HttpsDetector extends ByteToMessageDecoder {
     private static final byte HANDSHAKE_RECORD = 22;
-    private static final String REASON = "this port uses TLS: call it with https://\n";
+    private static final String REASON = OtherServers.NEEDS_HTTPS;
     private static final String REFUSAL =
             "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n" + "Content-Length: "
                     + REASON.length() + "\r\n\r\n" + REASON;

@@ -19,12 +19,14 @@ import io.raftkit.server.ui.Pages;
 import io.raftkit.server.ui.ServerNodes;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The routes of a node for each group of a host, below {@code /groups/NAME}. */
 public final class GroupRoutes {
     private static final String NODES = "/ui/nodes";
+    private static final Set<String> OF_ANY_MEMBER = Set.of(NODES, "/ui/verdict");
 
     private final HostView view;
     private final ServedGroups groups;
@@ -49,7 +51,8 @@ public final class GroupRoutes {
         }
         RaftNode node = view.host().node(group).orElse(null);
         if (node == null) {
-            boolean isOfPage = request.method().equals("GET") && (rest.equals(NODES) || rest.startsWith(NODES + "/"));
+            boolean isOfPage =
+                    request.method().equals("GET") && (OF_ANY_MEMBER.contains(rest) || rest.startsWith(NODES + "/"));
             return isOfPage ? askOthers(group, rest, request) : completedFuture(view.absent(group));
         }
         if (rest.startsWith(Health.PATHS)) {
@@ -68,8 +71,9 @@ public final class GroupRoutes {
 
     /** The browser may reach only this server, so its page also shows the groups of other hosts. */
     private CompletableFuture<HttpResponse> askOthers(GroupId group, String rest, HttpRequest request) {
-        Collection<NodeId> hosts =
-                rest.equals(NODES) ? view.others().keySet() : List.of(NodeId.of(rest.substring(NODES.length() + 1)));
+        Collection<NodeId> hosts = OF_ANY_MEMBER.contains(rest)
+                ? view.others().keySet()
+                : List.of(NodeId.of(rest.substring(NODES.length() + 1)));
         CompletableFuture<HttpResponse> first = new CompletableFuture<>();
         CompletableFuture<?>[] asked = hosts.stream()
                 .flatMap(id -> others.passOn(id, request).stream())

@@ -2,8 +2,12 @@ package io.raftkit.server.groups;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.raftkit.client.admin.DeploymentText;
 import io.raftkit.client.admin.FailureCode;
 import io.raftkit.client.admin.HostOperations;
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.verdict.Verdict;
+import io.raftkit.deployment.HostFacts;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.NodeId;
@@ -15,6 +19,8 @@ import io.raftkit.server.routes.StatusDocument;
 import io.raftkit.server.setup.ClusterNode;
 import io.raftkit.server.setup.ErrorText;
 import io.raftkit.server.setup.Json;
+import io.raftkit.server.ui.VerdictDocument;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A host and its groups as JSON. No document grows with the number of groups. */
+/** A host and its groups as JSON. Apart from facts, no document grows with the number of groups. */
 record HostDocuments(HostView view, HostHealth health, HostOperations operations, OtherServers others) {
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1000;
@@ -132,13 +138,43 @@ record HostDocuments(HostView view, HostHealth health, HostOperations operations
         return json(Map.of("hosts", ids));
     }
 
-    /** {@code GET /ui/hosts/ID}: the summary and the first groups of this host or of another. */
+    /** {@code GET /ui/hosts?verdict}: that of the weakest group. */
+    CompletableFuture<HttpResponse> verdict(HttpRequest request) {
+        return VerdictDocument.askAll(List.copyOf(view.others().keySet()), id -> facts(id, request))
+                .thenApply(answers -> {
+                    List<HostFacts> facts = new ArrayList<>(List.of(operations.facts()));
+                    answers.values().stream()
+                            .filter(answer -> answer.status() == HttpResponse.OK)
+                            .forEach(answer -> facts.add(DeploymentText.facts(answer.body())));
+                    Survey survey = Survey.of(facts, Map.of());
+                    String subject = survey.silent().isEmpty()
+                            ? "the weakest, "
+                            : "counting only hosts that answer, the weakest, ";
+                    return json(Verdict.weakest(survey.verdicts())
+                            .map(weakest ->
+                                    VerdictDocument.fields(subject + weakest.getKey() + ",", weakest.getValue()))
+                            .orElse(Map.of()));
+                });
+    }
+
+    private CompletableFuture<HttpResponse> facts(NodeId id, HttpRequest request) {
+        return passOn(id, VerdictDocument.get("/groups", "facts=own", request));
+    }
+
+    private CompletableFuture<HttpResponse> passOn(NodeId id, HttpRequest request) {
+        return others.passOn(id, request)
+                .orElseGet(() -> completedFuture(HttpResponse.problem(
+                        HttpResponse.NOT_FOUND, "this server does not know the HTTP address of host " + id)));
+    }
+
+    /** {@code GET /ui/hosts/ID}: the summary and the first groups of a host; with {@code ?facts}, another's facts. */
     CompletableFuture<HttpResponse> forPage(NodeId id, HttpRequest request) {
+        if ("facts".equals(request.rawQuery())) {
+            return facts(id, request);
+        }
         String find = Input.query(request, "find").text("find");
         if (!id.equals(view.host().id())) {
-            return others.passOn(id, request)
-                    .orElseGet(() -> completedFuture(HttpResponse.problem(
-                            HttpResponse.NOT_FOUND, "this server does not know the HTTP address of host " + id)));
+            return passOn(id, request);
         }
         Census census = view.census();
         List<GroupRow> matches = census.rows.stream()

@@ -79,7 +79,10 @@ public final class HostRoutes implements RequestHandler, HostListener {
         return switch (path) {
             case "/status" -> only("GET", request, () -> completedFuture(documents.status()));
             case "/metrics" -> only("GET", request, () -> completedFuture(metrics.scrape()));
-            case HOSTS -> only("GET", request, () -> completedFuture(documents.hosts()));
+            case HOSTS ->
+                request.method().equals("GET") && "verdict".equals(request.rawQuery())
+                        ? documents.verdict(request)
+                        : only("GET", request, () -> completedFuture(documents.hosts()));
             case GroupPath.DRAIN -> only("POST", request, () -> changes.drain(request));
             case "/ui" -> request.method().equals("GET") ? completedFuture(Pages.HOSTS) : notAllowed(request, "GET");
             case GroupPath.GROUPS ->

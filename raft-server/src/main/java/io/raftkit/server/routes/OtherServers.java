@@ -20,13 +20,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards requests to other servers, at the HTTP addresses in the cluster file or those that they advertise when they
  * connect. A request is forwarded only once: the other server answers or refuses it.
+ *
+ * <p>A server without HTTPS uses it for those that demand it. A server with HTTPS never sends a token in the clear.
  */
 public final class OtherServers {
+    /** How an HTTPS port refuses plain HTTP, without reading the request. */
+    public static final String NEEDS_HTTPS = "this port uses TLS: call it with https://\n";
+
     private static final String PASSED_ON = "Raftkit-Passed-On";
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(12);
@@ -34,7 +41,7 @@ public final class OtherServers {
     private final Map<NodeId, HostPort> addresses;
     private final Function<NodeId, Optional<String>> advertised;
 
-    private final LazyClient client;
+    private final Clients clients;
 
     /** Put before the path of each request. */
     private final String prefix;
@@ -43,10 +50,14 @@ public final class OtherServers {
      * The servers of a cluster.
      *
      * @param advertised the HTTP address that a server has advertised, if it is connected
-     * @param https null for plain HTTP
+     * @param trust empty if this server has no certificates
      */
-    public OtherServers(ServerPlan plan, Function<NodeId, Optional<String>> advertised, @Nullable HttpsTrust https) {
-        this(new HashMap<>(), advertised, new LazyClient(https), "");
+    public OtherServers(
+            ServerPlan plan,
+            Function<NodeId, Optional<String>> advertised,
+            boolean isHttps,
+            Supplier<Optional<HttpsTrust>> trust) {
+        this(new HashMap<>(), advertised, new Clients(isHttps, trust), "");
         if (plan.file() != null) {
             plan.file()
                     .nodes()
@@ -57,17 +68,36 @@ public final class OtherServers {
     private OtherServers(
             Map<NodeId, HostPort> addresses,
             Function<NodeId, Optional<String>> advertised,
-            LazyClient client,
+            Clients clients,
             String prefix) {
         this.addresses = addresses;
         this.advertised = advertised;
-        this.client = client;
+        this.clients = clients;
         this.prefix = prefix;
     }
 
     /** The same servers, for requests whose path lacks its beginning: that of a group. */
     public OtherServers below(String path) {
-        return new OtherServers(addresses, advertised, client, path);
+        return new OtherServers(addresses, advertised, clients, path);
+    }
+
+    /** The client for this server's own scheme, and the one for servers that demand HTTPS. */
+    private static final class Clients {
+        private final LazyClient own;
+        private final Supplier<Optional<HttpsTrust>> trust;
+        private @Nullable LazyClient secure;
+
+        Clients(boolean isHttps, Supplier<Optional<HttpsTrust>> trust) {
+            this.own = new LazyClient(isHttps ? trust.get().orElseThrow() : null);
+            this.trust = trust;
+        }
+
+        synchronized Optional<LazyClient> secure() {
+            if (secure == null) {
+                secure = trust.get().map(LazyClient::new).orElse(null);
+            }
+            return Optional.ofNullable(secure);
+        }
     }
 
     /** Created for the first request, because it has a thread. */
@@ -119,6 +149,15 @@ public final class OtherServers {
         if (address == null || request.header(PASSED_ON) != null) {
             return Optional.empty();
         }
+        return Optional.of(send(clients.own, to, address, request).thenCompose(answer -> {
+            boolean needsHttps =
+                    answer.status() == HttpResponse.BAD_REQUEST && answer.body().equals(Bytes.utf8(NEEDS_HTTPS));
+            LazyClient secure = needsHttps ? clients.secure().orElse(null) : null;
+            return secure == null ? CompletableFuture.completedFuture(answer) : send(secure, to, address, request);
+        }));
+    }
+
+    private CompletableFuture<HttpResponse> send(LazyClient client, NodeId to, HostPort address, HttpRequest request) {
         String origin = client.origin(to, address);
         String query = request.rawQuery() == null ? "" : "?" + request.rawQuery();
         java.net.http.HttpRequest.Builder copy = java.net.http.HttpRequest.newBuilder(
@@ -132,12 +171,16 @@ public final class OtherServers {
         if (token != null) {
             copy.header("Authorization", token);
         }
-        return Optional.of(client.get()
+        return client.get()
                 .sendAsync(copy.build(), BodyHandlers.ofByteArray())
                 .thenApply(answer ->
                         new HttpResponse(answer.statusCode(), headers(answer.headers()), Bytes.wrap(answer.body())))
                 .exceptionally(failure -> HttpResponse.problem(
-                        HttpResponse.UNAVAILABLE, "node " + to + " does not answer at " + origin)));
+                        HttpResponse.UNAVAILABLE,
+                        "node " + to + " does not answer at " + origin
+                                + (failure.getCause() instanceof SSLException
+                                        ? ": if it lacks --https, ask it directly"
+                                        : "")));
     }
 
     private static Map<String, String> headers(HttpHeaders answer) {

@@ -1,14 +1,25 @@
 package io.raftkit.server.ui;
 
+import io.raftkit.model.Configuration;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The nodes that a {@link LivePage} shows. */
 interface LiveNodes {
     /** Their ids, in order. */
     List<String> ids();
+
+    /** The members, as the page's own server knows them. */
+    Configuration configuration();
+
+    /** What the page's own server knows about a member that is connected, but has no HTTP address. */
+    default Optional<Map<String, String>> seen(String id) {
+        return Optional.empty();
+    }
 
     /** A problem of the page's own server that no card shows; empty if there is none. */
     default String notice() {

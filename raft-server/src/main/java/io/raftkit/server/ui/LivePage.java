@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * <ul>
  *   <li>{@code GET /ui} is the page;
  *   <li>{@code GET /ui/nodes} lists the nodes, and {@code /ui/nodes/{id}} describes one: the page asks twice a second;
+ *   <li>{@code GET /ui/verdict} judges them, like {@code raftkit status};
  *   <li>{@code POST /ui/nodes/{id}/{action}} controls one, in the demo only.
  * </ul>
  */
@@ -66,6 +67,9 @@ public final class LivePage implements RequestHandler {
                     !request.method().equals("GET")
                             ? HttpResponse.methodNotAllowed(request, "GET")
                             : isPage(path) ? Pages.CLUSTER : HttpResponse.json(list()));
+        }
+        if (path.equals(PAGE + "/verdict") && request.method().equals("GET")) {
+            return VerdictDocument.of(nodes, request);
         }
         String[] parts = path.startsWith(NODES + "/")
                 ? path.substring(NODES.length() + 1).split("/", -1)

@@ -3,8 +3,11 @@ package io.raftkit.server.ui;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.raftkit.client.access.AccessPolicy;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
 import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.server.engine.HttpApi;
 import io.raftkit.server.http.HttpRequest;
@@ -18,6 +21,7 @@ import io.raftkit.server.setup.Spelling;
 import io.raftkit.transport.netty.HostPort;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -85,6 +89,16 @@ public final class LiveServer implements AutoCloseable {
         @Override
         public List<String> ids() {
             return cluster.ids();
+        }
+
+        @Override
+        public Configuration configuration() {
+            return ids().stream()
+                    .flatMap(id -> cluster.running(id).stream())
+                    .map(running -> running.node().status())
+                    .max(Comparator.comparingLong(NodeStatus::configurationIndex))
+                    .map(NodeStatus::configuration)
+                    .orElseGet(() -> new Configuration(ClusterId.NONE, List.of()));
         }
 
         @Override

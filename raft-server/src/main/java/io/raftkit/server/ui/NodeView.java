@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one node as JSON, for the {@link LivePage}. */
-final class NodeView {
+public final class NodeView {
     private NodeView() {}
 
     /**
@@ -25,7 +25,7 @@ final class NodeView {
      *
      * @param registry has its metrics
      */
-    static Map<String, @Nullable Object> of(RaftNode node, MeterRegistry registry) {
+    public static Map<String, @Nullable Object> of(RaftNode node, MeterRegistry registry) {
         NodeStatus status = node.status();
         NodeGauges gauges = node.gauges();
         NodeHealth health = node.health();
@@ -56,7 +56,7 @@ final class NodeView {
                 + (member.isVoter() ? "" : " (" + member.suffrage().name().toLowerCase(Locale.ROOT) + ")");
     }
 
-    private static List<String> connected(NodeGauges gauges) {
+    static List<String> connected(NodeGauges gauges) {
         return gauges.peers().stream()
                 .filter(NodeGauges.Peer::isConnected)
                 .map(peer -> peer.id().value())

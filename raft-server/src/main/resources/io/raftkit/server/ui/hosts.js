@@ -197,3 +197,4 @@ async function run() {
 
 find('find').addEventListener('input', () => [...answers.keys()].forEach(askHost));
 run();
+watchVerdict('/hosts?verdict', 3 * PERIOD);

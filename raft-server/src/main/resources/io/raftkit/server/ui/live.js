@@ -122,21 +122,12 @@ function showLog(log, view, top) {
   });
 }
 
-/** A node's application version, and why it holds a new one back. `raftkit status` has the same rules. */
-function versionOf(view, all) {
-  const named = all.filter(each => each && !each.isRemote && 'declaredApplicationVersion' in each);
-  const inForce = Math.max(0, ...named.map(each => each.applicationVersion));
-  const newest = Math.max(0, ...named.map(each => each.supportedApplicationVersion));
-  const isPending = newest > inForce || named.some(each => each.awaitsConfirmation);
-  if (!named.includes(view)) {
-    return !isPending ? '' : view ? 'version unknown' : `holds back version ${newest}: does not answer`;
-  }
-  const runs = view.supportedApplicationVersion;
-  if (!isPending) return newest ? `application version ${runs}` : '';
-  const reason = runs < newest ? 'runs an older version'
-    : view.awaitsConfirmation ? 'waits for confirmation'
-    : view.declaredApplicationVersion < newest ? 'has not caught up' : '';
-  return `application version ${runs}, ${inForce} in force${reason && ` · holds back ${newest}: ${reason}`}`;
+/** A node's application version, and why it holds a new one back. */
+function versionOf(id, view) {
+  const runs = view && !view.isRemote && view.supportedApplicationVersion;
+  const active = runs && runs !== view.applicationVersion ? `, ${view.applicationVersion} is active` : '';
+  const hold = Object.hasOwn(verdict.holds || {}, id) && verdict.holds[id];
+  return [runs && `application version ${runs}${active}`, hold].filter(Boolean).join(' · ');
 }
 
 function showNode(id, view, all, canControl) {
@@ -153,7 +144,7 @@ function showNode(id, view, all, canControl) {
   const position = !view ? ''
     : `entry ${view.committed.toLocaleString('en')} committed${behind > 4 ? `, ${behind.toLocaleString('en')} missing` : ''}`;
   card.position.textContent = position;
-  card.version.textContent = versionOf(view, all);
+  card.version.textContent = versionOf(id, view);
   card.version.hidden = !card.version.textContent;
   card.log.setAttribute('aria-label', position || 'no answer');
   card.card.dataset.committed = view ? view.committed : -1;
@@ -320,3 +311,4 @@ function showGroup() {
 showGroup();
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', readColors);
 run();
+watchVerdict('/verdict', 2 * PERIOD);

@@ -29,6 +29,18 @@ find('access').addEventListener('submit', event => {
   sessionStorage.setItem('token', find('token').value);
 });
 
+/** The server's latest verdict, the same as that of `raftkit status`. */
+let verdict = {};
+
+/** Shows the verdict. The server asks all others for it, so a slow answer lengthens the pause. */
+async function watchVerdict(path, period) {
+  const since = performance.now();
+  verdict = await request(path, 'GET', false).catch(() => ({}));
+  find('verdict').textContent = verdict.text || '';
+  find('verdict').classList.toggle('bad', !verdict.serves);
+  setTimeout(() => watchVerdict(path, period), period + 2 * (performance.now() - since));
+}
+
 /** Why a round has failed. */
 function explain(error) {
   return !find('access').hidden ? 'a token is needed'

@@ -4,6 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
 import io.raftkit.server.http.HttpRequest;
 import io.raftkit.server.http.HttpResponse;
 import io.raftkit.server.http.RequestHandler;
@@ -18,6 +20,11 @@ class LivePageTest {
         @Override
         public List<String> ids() {
             return List.of("1");
+        }
+
+        @Override
+        public Configuration configuration() {
+            return new Configuration(ClusterId.NONE, List.of());
         }
 
         @Override

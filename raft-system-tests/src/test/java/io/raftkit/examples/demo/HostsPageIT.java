@@ -104,6 +104,7 @@ class HostsPageIT {
                     "the trouble", () -> text(browser, "summary").startsWith("n5 is down · 1 replica is in trouble"));
             assertThat(data(browser, "#hosts tr", "state")).endsWith(",down");
             assertThat(data(browser, "#groups tr:has(.bad)", "group")).contains("orders-55");
+            Eventually.holds("the verdict", () -> text(browser, "verdict").endsWith("tolerates 0 more failures"));
             browser.screenshot(Path.of("target", "hosts-page-down.png"));
 
             browser.press("#find", "ders-56"); // on n2, n3 and n4
@@ -114,6 +115,7 @@ class HostsPageIT {
             Eventually.holds(
                     "its leader", () -> data(browser, "article", "role").contains("leader"));
             assertThat(data(browser, "article", "node")).isEqualTo("n2,n3,n4");
+            Eventually.holds("its verdict", () -> text(browser, "verdict").endsWith("tolerates 1 more failure"));
             browser.screenshot(Path.of("target", "hosts-page-group.png"));
         }
     }

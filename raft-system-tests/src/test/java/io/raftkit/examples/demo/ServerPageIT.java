@@ -71,6 +71,7 @@ class ServerPageIT {
                     () -> browser.read("document.querySelector('.risk.alarm')?.innerText")
                             .asText()
                             .contains(UnsavableText.CAUSE));
+            awaitVerdict(browser, "the cluster tolerates 1 more failure");
             browser.screenshot(Path.of("target", "server-page-risk.png"));
 
             Eventually.holds("the removal", this::removeThird);
@@ -79,6 +80,7 @@ class ServerPageIT {
 
             servers.get(1).close();
             Eventually.holds("the cause", () -> cards(browser, "cause").equals("no_leader,"));
+            awaitVerdict(browser, "the cluster has no healthy majority");
             browser.screenshot(Path.of("target", "server-page-problem.png"));
 
             servers.get(0).close();
@@ -95,5 +97,13 @@ class ServerPageIT {
                 .changeMembers(now -> now.concerns(third) ? now.without(third) : now)
                 .handle((index, failure) -> failure == null)
                 .join();
+    }
+
+    private static void awaitVerdict(Browser browser, String text) {
+        Eventually.holds(
+                text,
+                () -> browser.read("document.getElementById('verdict').textContent")
+                        .asText()
+                        .equals(text));
     }
 }

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Runs the recipe of docs/SECURITY.md, and servers with its files and flags. */
@@ -223,5 +225,39 @@ class SecurityGuideIT {
         RaftServerBuilder builder = member("1").arguments(words("--tls-client-trust ca.pem"));
 
         assertThatThrownBy(builder::start).hasMessageContaining("its clients could pass as members");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aServerWithoutHttpsAsksThoseThatHaveIt(boolean isHost) {
+        String[] three = {members.get(0), members.get(1), "3=127.0.0.1:" + LoopbackPorts.next()};
+        for (String id : List.of("1", "2", "3")) {
+            RaftServerBuilder builder = RaftServer.builder()
+                    .id(id)
+                    .directory(directory.resolve(id))
+                    .set("segmentBytes", "256KiB")
+                    .members(three)
+                    .http(":" + LoopbackPorts.next())
+                    .arguments(words("--tls-cert " + id + ".pem --tls-key " + id + ".key --tls-trust ca.pem"
+                            + " --monitor-token-file monitor.token" + (id.equals("1") ? " --https" : "")));
+            if (isHost) {
+                start(builder.groups(group -> group.stateMachine(new Counter())))
+                        .host()
+                        .group("a")
+                        .members(three)
+                        .start();
+            } else {
+                start(builder.stateMachine(new Counter()));
+            }
+        }
+        String check = "status --can-stop 2 --token-file monitor.token --server ";
+
+        Eventually.holds(
+                "2 can stop",
+                () -> raftkit(check + servers.get(1).httpAddress().orElseThrow())
+                        .startsWith("0"));
+        assertThat(raftkit(check + "https://" + servers.get(0).httpAddress().orElseThrow() + " --tls-trust ca.pem"))
+                .as("a request over HTTPS is never repeated in the clear")
+                .startsWith("1");
     }
 }

@@ -169,6 +169,9 @@ final class Operator {
             problemsOf(node).forEach(problem -> now.put(problem, before.getOrDefault(problem, 0) + 1));
             now.keySet().forEach(swarm.coverage::add);
             node.risks().forEach(risk -> requireCause(replica, risk));
+            if (now.containsKey(Cause.REPLICAS_DIFFER)) {
+                swarm.verdicts.whileReplicasDiffer(replica.group);
+            }
             if (!swarm.hasFaults() && DivergenceRepair.isOutvoted(node)) {
                 call(); // a difference may be found long after its cause
             }

@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The faults end, and the simulation checks liveness. The operator goes first only if a feature has caused a
  *       problem that the cluster cannot solve by itself.
  *   <li>The operator makes all groups healthy, and each feature checks its invariant.
+ *   <li>{@link Verdicts} stops servers that {@code status --can-stop} would let stop.
  * </ol>
  */
 public final class Swarm implements Extension {
@@ -64,6 +65,7 @@ public final class Swarm implements Extension {
     final long seed;
     final Coverage coverage;
     final Operator operator;
+    final Verdicts verdicts = new Verdicts(this);
     private final Map<FeatureKind, Feature> features = new EnumMap<>(FeatureKind.class);
     private final Map<Incarnation, Replica> replicas = new HashMap<>();
     private final Map<Group, StateHistory> histories = new HashMap<>();
@@ -146,6 +148,7 @@ public final class Swarm implements Extension {
             feature.check();
             operator.makeHealthy();
         }
+        verdicts.finish();
     }
 
     @Override
@@ -336,8 +339,12 @@ public final class Swarm implements Extension {
 
     /** Writes until so many commands have been acknowledged. */
     void commit(Group group, int commands) {
+        commit(group, commands, Operator.NO_DEAD_END);
+    }
+
+    void commit(Group group, int commands, String property) {
         Writer writer = new Writer(group, commands);
-        await(group, Operator.NO_DEAD_END, "the group acknowledges no writes", writer::refill);
+        await(group, property, "the group acknowledges no writes", writer::refill);
     }
 
     /** Sends the next command after each acknowledgement. Refused commands wait for the next {@link #refill}. */

@@ -1,6 +1,8 @@
 package io.raftkit.testkit.simulation.host;
 
 import io.raftkit.RaftNode;
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.deployment.LocalHost;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
@@ -15,6 +17,7 @@ import io.raftkit.testkit.simulation.observation.DiskContents;
 import io.raftkit.testkit.simulation.observation.Observers;
 import io.raftkit.testkit.simulation.observation.ReadLevel;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -76,6 +79,18 @@ public final class HostWorld implements World {
     @Override
     public void note(String what) {
         deployment.note(what);
+    }
+
+    /** The facts of all hosts that are up. */
+    public Survey survey() {
+        return Survey.of(
+                deployment.hosts().stream()
+                        .filter(SimulatedHost::isUp)
+                        .map(SimulatedHost::raft)
+                        .filter(Objects::nonNull)
+                        .map(host -> LocalHost.of(host).facts())
+                        .toList(),
+                Map.of());
     }
 
     private record HostedGroup(HostMachines machines, SimulatedGroup group) implements Group {

@@ -1,0 +1,190 @@
+package io.raftkit.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkit.client.HostReport;
+import io.raftkit.client.admin.EarlierHosts;
+import io.raftkit.client.jobs.Survey;
+import io.raftkit.client.verdict.NodeViews;
+import io.raftkit.client.verdict.Report;
+import io.raftkit.client.verdict.Verdict;
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.ServerRole;
+import io.raftkit.model.Suffrage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class VerdictTest {
+    private static final NodeId A = NodeId.of("a");
+    private static final String DIFFERENCE = "c differs from a and b in the results or events of entries 1 to 256";
+    private static final String OUTVOTED = DIFFERENCE + ". c is outvoted, so it is not ready and gives no snapshot";
+
+    private static Configuration voters(String... ids) {
+        return new Configuration(
+                ClusterId.NONE,
+                Stream.of(ids)
+                        .map(id -> new Member(NodeId.of(id), id + ":1", Incarnation.UNKNOWN))
+                        .toList());
+    }
+
+    /** A member that follows a. */
+    private static Report following(boolean isOutvoted, Predicate<NodeId> reaches) {
+        return new Report(Report.State.WORKING, isOutvoted, A, 1, 7, 7, reaches);
+    }
+
+    private static Map<NodeId, Report> reports(String... ids) {
+        Map<NodeId, Report> reports = new TreeMap<>();
+        Stream.of(ids).forEach(id -> reports.put(NodeId.of(id), following(false, reports::containsKey)));
+        return reports;
+    }
+
+    private static Verdict working(Configuration configuration, String... ids) {
+        return Verdict.of(configuration, reports(ids), false);
+    }
+
+    private static String objection(Verdict verdict, String id, long index) {
+        return Verdict.objectionToStop(NodeId.of(id), Map.of("g", verdict), name -> index)
+                .orElse("");
+    }
+
+    /** Hosts before 0.4.0, where a leads, b and c follow, and d observes. */
+    private static Map<String, Verdict> earlierHosts(String problemOfC) {
+        List<NodeId> ids = Stream.of("a", "b", "c", "d").map(NodeId::of).toList();
+        List<ServerRole> roles =
+                List.of(ServerRole.LEADER, ServerRole.FOLLOWER, ServerRole.FOLLOWER, ServerRole.LEARNER);
+        List<HostFacts> hosts = new ArrayList<>();
+        for (int i = 0; i < ids.size(); i++) {
+            var replica =
+                    new HostReport.Replica(GroupId.of("g"), roles.get(i), ids.get(0), ids, i == 2 ? problemOfC : "");
+            hosts.add(EarlierHosts.facts(new HostReport(ids.get(i), "h:1", List.of(replica), "")));
+        }
+        return Survey.of(hosts, Map.of()).verdicts();
+    }
+
+    @Test
+    void anObserverOnEarlierHostsIsNoMissingVoter() {
+        assertThat(earlierHosts("").values()).map(Verdict::toleratedFailures).containsExactly(OptionalInt.of(1));
+    }
+
+    @Test
+    void withEarlierHostsTheCheckWaitsUntilALagWouldShow() {
+        AtomicLong millis = new AtomicLong();
+
+        assertThatThrownBy(() -> StopCheck.check(
+                        NodeId.of("b"), millis::addAndGet, () -> earlierHosts(millis.get() < 4000 ? "" : "behind")))
+                .hasMessageContaining("in trouble: c)");
+    }
+
+    @Test
+    void aLeaderIsNeededWhileItsFollowersCannotReachEachOther() {
+        Map<NodeId, Report> reports = reports("a", "b", "c");
+        reports.put(NodeId.of("b"), following(false, A::equals));
+        Verdict cut = Verdict.of(voters("a", "b", "c"), reports, true);
+
+        assertThat(objection(cut, "a", 7)).contains("its other voters are not connected to each other");
+        assertThat(objection(cut, "b", 7)).isEmpty();
+    }
+
+    @Test
+    void membersThatCannotBeAskedCountInTheStatusButAllowNoStop() {
+        Members members = new Members(null, 1, voters("a", "b", "c").members(), List.of());
+        Map<String, ServerView> views = Map.of(
+                "a", ServerView.parse(Cluster.JSON.createObjectNode().put("leader", "b")),
+                "b", new ServerView("leader", "", List.of("a"), "a", null),
+                "c", ServerView.silent("no answer"));
+
+        Verdict verdict = ServerView.verdict(views, members);
+
+        assertThat(verdict.text()).isEqualTo("tolerates 0 more failures, judged by connections");
+        assertThat(objection(verdict, "c", 0)).contains("unknown", "use --client");
+    }
+
+    @Test
+    void aJointConfigurationNeedsBothMajorities() {
+        Verdict swap = working(voters("a", "b", "d").jointWith(voters("a", "b", "c")), "a", "b", "d");
+
+        assertThat(swap.toleratedFailures()).hasValue(0);
+        assertThat(objection(swap, "a", 7)).contains("down, behind or in trouble: c");
+        assertThat(objection(swap, "c", 7)).isEmpty();
+        assertThat(objection(swap, "d", 7)).isEmpty();
+    }
+
+    @Test
+    void votersThatLagAndLearnersDoNotCount() {
+        Configuration withLearner = voters("a", "b").with(Member.joining(Endpoint.parse("c=c:1"), Suffrage.LEARNER));
+
+        assertThat(objection(working(withLearner, "a", "b", "c"), "a", 7)).contains("it has too few voters");
+        assertThat(objection(working(voters("a", "b", "c"), "a", "b", "c"), "a", 8))
+                .isNotEmpty();
+    }
+
+    private static Verdict withOutvoted(String id) {
+        Map<NodeId, Report> reports = reports("a", "b", "c", "d", "e");
+        reports.put(NodeId.of(id), following(true, any -> true));
+        return Verdict.of(voters("a", "b", "c", "d", "e"), reports, true);
+    }
+
+    @Test
+    void anOutvotedReplicaEndsARolloutButMayRestart() {
+        assertThat(withOutvoted("c").toleratedFailures()).hasValue(2);
+        assertThat(objection(withOutvoted("c"), "b", 7)).contains("outvoted in g (on c)");
+        assertThat(objection(withOutvoted("c"), "c", 7)).isEmpty();
+        assertThat(Verdict.objectionToStop(A, Map.of("g", withOutvoted("a"), "h", withOutvoted("b")), name -> 7))
+                .as("two hosts do not wait for each other")
+                .isEmpty();
+    }
+
+    @Test
+    void aDifferenceWithoutAnOutvotedReplicaRefusesNothing() {
+        assertThat(Verdict.objectionToStop(A, earlierHosts(DIFFERENCE), name -> 0))
+                .isEmpty();
+        assertThat(Verdict.objectionToStop(A, earlierHosts(OUTVOTED), name -> 0).orElseThrow())
+                .contains("outvoted");
+    }
+
+    @Test
+    void anOutvotedMemberHoldsBackItsVersion() {
+        Map<String, Object> view =
+                Map.of("supportedApplicationVersion", 2, "declaredApplicationVersion", 2, "reason", OUTVOTED);
+
+        assertThat(new NodeViews(Map.of("c", view)).hold("c")).hasValue(NodeViews.Hold.OUTVOTED);
+    }
+
+    @Test
+    void aGroupThatIsStoppedEverywhereIsTheWeakestAndItsHostsMayRestart() {
+        var stopped = new ReplicaFacts(GroupId.of("dead"), Incarnation.UNKNOWN, null, "it has failed");
+        var host = new HostFacts(Endpoint.parse("a=a:1"), "", false, 1, List.of(stopped));
+        Map<String, Verdict> all =
+                new TreeMap<>(Survey.of(List.of(host), Map.of()).verdicts());
+        all.putAll(earlierHosts(""));
+
+        assertThat(Verdict.weakest(all).orElseThrow().getValue().kind()).isEqualTo(Verdict.Kind.NO_MAJORITY);
+        assertThat(Verdict.objectionToStop(A, all, name -> 0)).isEmpty();
+    }
+
+    @Test
+    void anEmptiedServerOrAFollowerOfASilentLeaderCannotTell() {
+        NodeViews emptied = new NodeViews(Map.of("a", Map.of("role", "newcomer", "cause", "lost_data")));
+
+        assertThat(emptied.verdict(voters()).text()).contains("unknown", "ask another server");
+        assertThat(emptied.verdict(voters("a", "b", "c")).kind()).isEqualTo(Verdict.Kind.UNKNOWN);
+        assertThat(working(voters("a", "b", "c"), "b").kind()).isEqualTo(Verdict.Kind.UNKNOWN);
+        assertThat(working(voters("a", "b", "c"), "a").kind()).isEqualTo(Verdict.Kind.NO_MAJORITY);
+    }
+}

@@ -1,0 +1,5 @@
+/** Judges a group by the reports of its members, for the command line, the pages and the jobs. Not API. */
+@NullMarked
+package io.raftkit.client.verdict;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,93 @@
+package io.raftkit.server.ui;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.raftkit.client.verdict.NodeViews;
+import io.raftkit.client.verdict.Verdict;
+import io.raftkit.model.Bytes;
+import io.raftkit.server.http.HttpRequest;
+import io.raftkit.server.http.HttpResponse;
+import io.raftkit.server.setup.Json;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Verdict} for a page, which has no rules of its own for it. */
+public final class VerdictDocument {
+    /** Less than a page waits for its server. */
+    private static final int ANSWER_SECONDS = 3;
+
+    private VerdictDocument() {}
+
+    /** The fields that both pages show. */
+    public static Map<String, Object> fields(String subject, Verdict verdict) {
+        return Map.of("text", subject + " " + verdict.text(), "serves", verdict.serves());
+    }
+
+    /** A new request with the caller's token. */
+    public static HttpRequest get(String path, @Nullable String query, HttpRequest caller) {
+        String token = caller.header("Authorization");
+        return new HttpRequest(
+                "GET", path, query, token == null ? Map.of() : Map.of("Authorization", token), Bytes.EMPTY);
+    }
+
+    /** Asks all servers at once, and does not wait for slow ones. */
+    public static <T> CompletableFuture<Map<T, HttpResponse>> askAll(
+            List<T> ids, Function<T, CompletableFuture<HttpResponse>> ask) {
+        HttpResponse late = HttpResponse.problem(HttpResponse.UNAVAILABLE, "no answer in time");
+        CompletableFuture<Map<T, HttpResponse>> all = completedFuture(new LinkedHashMap<>());
+        for (T id : ids) {
+            all = all.thenCombine(
+                    ask.apply(id).completeOnTimeout(late, ANSWER_SECONDS, TimeUnit.SECONDS), (answers, answer) -> {
+                        answers.put(id, answer);
+                        return answers;
+                    });
+        }
+        return all;
+    }
+
+    /** {@code GET /ui/verdict}: also names the members that hold back a version. */
+    static CompletableFuture<HttpResponse> of(LiveNodes nodes, HttpRequest request) {
+        return askAll(nodes.ids(), id -> nodes.view(id, get("/ui/nodes/" + id, null, request)))
+                .thenApply(answers -> {
+                    NodeViews views = views(answers, nodes);
+                    Map<String, String> holds = new TreeMap<>();
+                    for (String id : answers.keySet()) {
+                        views.hold(id)
+                                .ifPresent(hold ->
+                                        holds.put(id, "holds back " + views.newestVersion() + ": " + hold.text()));
+                    }
+                    Map<String, Object> document =
+                            new TreeMap<>(fields("the cluster", views.verdict(nodes.configuration())));
+                    document.put("holds", holds);
+                    return HttpResponse.json(Json.write(document));
+                });
+    }
+
+    private static NodeViews views(Map<String, HttpResponse> answers, LiveNodes nodes) {
+        Map<String, Map<?, ?>> views = new TreeMap<>();
+        answers.forEach((id, answer) -> {
+            if (answer.status() == HttpResponse.OK) {
+                parse(answer).ifPresent(view -> views.put(id, view));
+            } else {
+                nodes.seen(id).ifPresent(view -> views.put(id, view));
+            }
+        });
+        return new NodeViews(views);
+    }
+
+    private static Optional<Map<String, @Nullable Object>> parse(HttpResponse answer) {
+        try {
+            return Json.readObject(answer.body().toByteArray());
+        } catch (IOException e) {
+            return Optional.empty(); // another program answers at that address
+        }
+    }
+}
