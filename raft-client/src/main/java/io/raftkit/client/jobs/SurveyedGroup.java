@@ -117,7 +117,7 @@ public record SurveyedGroup(GroupId name, ClusterId cluster, SortedMap<NodeId, R
     /** Judges this group of the survey. */
     public Verdict verdict(Survey survey) {
         Map<NodeId, Report> reports = new TreeMap<>();
-        members().stream().filter(survey.hosts()::containsKey).forEach(id -> reports.put(id, Report.STOPPED));
+        members().stream().filter(id -> survey.hosts().containsKey(id)).forEach(id -> reports.put(id, Report.STOPPED));
         replicas.forEach((id, replica) -> reports.put(
                 id, report(replica, Objects.requireNonNull(survey.hosts().get(id)))));
         return Verdict.of(withSuffrages(), reports, survey.silent().isEmpty());

@@ -142,7 +142,7 @@ public final class Verdict {
         return configuration.toleratedFailures(working) < 0 ? Kind.NO_MAJORITY : Kind.SERVES;
     }
 
-    public boolean serves() {
+    private boolean serves() {
         return kind() == Kind.SERVES;
     }
 

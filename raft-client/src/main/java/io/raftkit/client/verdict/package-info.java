@@ -1,4 +1,4 @@
-/** Judges a group by the reports of its members, for the command line, the pages and the jobs. Not API. */
+/** Internal: judges a group by the reports of its members, for the command line, the pages and the jobs. */
 @NullMarked
 package io.raftkit.client.verdict;
 

@@ -28,7 +28,7 @@ public final class VerdictDocument {
 
     /** The fields that both pages show. */
     public static Map<String, Object> fields(String subject, Verdict verdict) {
-        return Map.of("text", subject + " " + verdict.text(), "serves", verdict.serves());
+        return Map.of("text", subject + " " + verdict.text(), "isBad", verdict.kind() == Verdict.Kind.NO_MAJORITY);
     }
 
     /** A new request with the caller's token. */

@@ -37,7 +37,7 @@ async function watchVerdict(path, period) {
   const since = performance.now();
   verdict = await request(path, 'GET', false).catch(() => ({}));
   find('verdict').textContent = verdict.text || '';
-  find('verdict').classList.toggle('bad', !verdict.serves);
+  find('verdict').classList.toggle('bad', verdict.isBad === true);
   setTimeout(() => watchVerdict(path, period), period + 2 * (performance.now() - since));
 }
 
