@@ -46,7 +46,7 @@ final class HostsSummary {
         ObjectNode document = Cluster.JSON.createObjectNode();
         document.put("groups", deployment.groupNames().size()).put("degraded", degraded);
         Table hosts = new Table("HOST", "REPLICAS", "LEADERS", "TROUBLED", "PROBLEM");
-        document.put("complete", survey.gaps(lost.ids()).isEmpty());
+        document.put("complete", lost.doubt(survey).isEmpty());
         Stream.concat(survey.hosts().keySet().stream(), survey.silent().keySet().stream())
                 .sorted()
                 .forEach(id -> document.withObject("/hosts")

@@ -98,6 +98,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
         if (cluster.hasGroup()) {
             try (ClusterAccess group = cluster.connect()) {
+                requireNoManifest();
                 StopCheck.ofCluster(group, id);
             }
             return;
@@ -107,8 +108,15 @@ public final class StatusCommand implements Callable<Integer> {
             if (lone == null) {
                 StopCheck.ofHosts(servers, lost, id);
             } else {
+                requireNoManifest();
                 StopCheck.ofCluster(lone, id);
             }
+        }
+    }
+
+    private void requireNoManifest() throws IOException {
+        if (lost.hasManifest()) {
+            throw new IOException("--manifest checks all groups of hosts: leave it out for a single cluster or group");
         }
     }
 
@@ -128,6 +136,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private boolean show(ClusterAccess servers) throws IOException {
+        requireNoManifest();
         Map<String, ServerView> nodes = servers.servers();
         NodeViews views = ServerView.views(nodes);
         Table table = new Table("NODE", "ROLE", "TERM", "COMMITTED", "APPLIED", "CONNECTED TO", "PROBLEM");

@@ -1,5 +1,6 @@
 package io.raftkit.client.jobs;
 
+import io.raftkit.client.verdict.Verdict;
 import io.raftkit.deployment.HostFacts;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
@@ -157,17 +158,15 @@ public final class Planner {
 
     /** Warns if one zone has a majority of these voters. */
     public void checkZones(GroupId group, Collection<NodeId> voters, Plan plan) {
-        voters.stream()
-                .filter(host -> isInMajorityZone(host, voters))
-                .findFirst()
-                .ifPresent(host -> plan.warn(
+        Verdict.majorityZone(voters, survey::zoneOf)
+                .ifPresent(zone -> plan.warn(
                         group,
-                        "a majority is in zone " + zone(host)
+                        "a majority is in zone " + zone
                                 + ", and fails with it: 'raftkit host fill' a host in a further zone"));
     }
 
     boolean isInMajorityZone(NodeId host, Collection<NodeId> voters) {
-        return voters.size() > 1 && inZoneOf(host, voters) > voters.size() / 2;
+        return Verdict.majorityZone(voters, survey::zoneOf).equals(Optional.of(survey.zoneOf(host)));
     }
 
     boolean takes(NodeId host, GroupId group) {
@@ -188,20 +187,18 @@ public final class Planner {
     }
 
     int inZoneOf(NodeId host, Collection<NodeId> members) {
-        String zone = zone(host);
+        String zone = survey.zoneOf(host);
         return zone.isEmpty()
                 ? 0
-                : (int) members.stream().filter(each -> zone(each).equals(zone)).count();
+                : (int) members.stream()
+                        .filter(each -> survey.zoneOf(each).equals(zone))
+                        .count();
     }
 
     private int inCommon(NodeId host, Collection<NodeId> members) {
         return members.stream()
                 .mapToInt(each -> common.getOrDefault(List.of(host, each), 0))
                 .sum();
-    }
-
-    private String zone(NodeId host) {
-        return survey.hosts().containsKey(host) ? facts(host).zone() : "";
     }
 
     private HostFacts facts(NodeId host) {

@@ -1,5 +1,6 @@
 package io.raftkit.client.jobs;
 
+import io.raftkit.client.verdict.Verdict;
 import io.raftkit.deployment.Refusals;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.error.InvalidRequestException;
@@ -50,6 +51,7 @@ final class Runner {
     private final List<Task> running = new ArrayList<>();
     private final List<Task> failed = new ArrayList<>();
     private final Set<String> succeeded = new HashSet<>();
+    private final Set<String> placed = new HashSet<>();
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /** For each subject, why its attempts have not helped. */
@@ -116,7 +118,7 @@ final class Runner {
     private void survey(int attempt) {
         when(
                 () -> job.hosts().survey().thenApply(job::complete),
-                survey -> follow(job.goal().plan(survey, List.copyOf(failed))),
+                survey -> follow(judged(survey, job.goal().plan(survey, List.copyOf(failed)))),
                 failure -> {
                     if (attempt < MAX_ATTEMPTS) {
                         after(RETRY_PAUSE.multipliedBy(attempt), () -> survey(attempt + 1));
@@ -124,6 +126,21 @@ final class Runner {
                         fail(List.of(reason(failure)));
                     }
                 });
+    }
+
+    /** A job does not end while a group to which it has given a replica has no majority. */
+    private Plan judged(Survey survey, Plan plan) {
+        if (plan.tasks().isEmpty() && plan.waits().isEmpty() && plan.obstacles().isEmpty()) {
+            Map<String, Verdict> verdicts = survey.verdicts();
+            for (SurveyedGroup group : survey.groups()) {
+                String subject = Task.subject(group.name());
+                Verdict verdict = verdicts.remove(subject);
+                if (placed.contains(subject) && verdict != null && verdict.kind() == Verdict.Kind.NO_MAJORITY) {
+                    plan.await(group.name(), "it " + verdict.text());
+                }
+            }
+        }
+        return plan;
     }
 
     private void follow(Plan plan) {
@@ -156,6 +173,9 @@ final class Runner {
 
     private void succeeded(Task task) {
         progress.accept("[" + ++done + "/" + total + "] " + task);
+        if (task.target() != null) {
+            placed.add(task.subject());
+        }
         if (!succeeded.add(task.toString())) {
             setbacks(task).add("it was done, but the hosts do not show the result");
         }

@@ -73,6 +73,23 @@ class JobTest {
     }
 
     @Test
+    void jobFailsIfAGroupHasNoMajorityAfterItsTask() {
+        Task harmful = Task.of(FIRST, "move", any -> {
+            hosts.leaderless.add(FIRST);
+            return CompletableFuture.allOf();
+        });
+        Goal goal = (survey, failed) -> {
+            Plan plan = new Plan();
+            if (hosts.leaderless.isEmpty()) {
+                plan.add(harmful.withTarget(N4));
+            }
+            return plan;
+        };
+
+        fails(goal, "group g-0: it has no healthy majority");
+    }
+
+    @Test
     void cancelledJobBeginsNoFurtherTask() {
         hosts.start(DRAIN, 0).cancel(false);
         hosts.proceed(1000);

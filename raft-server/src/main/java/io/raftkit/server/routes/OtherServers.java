@@ -178,6 +178,7 @@ public final class OtherServers {
                 .exceptionally(failure -> HttpResponse.problem(
                         HttpResponse.UNAVAILABLE,
                         "node " + to + " does not answer at " + origin
+                                + (request.method().equals("GET") ? "" : "; the request may or may not take effect")
                                 + (failure.getCause() instanceof SSLException
                                         ? ": if it lacks --https, ask it directly"
                                         : "")));
