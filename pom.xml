@@ -72,6 +72,7 @@
     <test.integration.forks>2</test.integration.forks>
 
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.9.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <dagger.version>2.60.1</dagger.version>
     <eclipse-collections.version>10.4.0</eclipse-collections.version>

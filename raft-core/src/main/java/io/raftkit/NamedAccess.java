@@ -1,6 +1,6 @@
 package io.raftkit;
 
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.machines.NextEvents;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
@@ -12,14 +12,14 @@ import java.util.concurrent.CompletableFuture;
 /** Access to one of several {@link StateMachines}. A {@link Session} puts the address on its commands itself. */
 final class NamedAccess implements RaftAccess {
     private final RaftAccess all;
-    private final Address address;
+    private final MachinePrefix address;
 
-    NamedAccess(RaftAccess all, Address address) {
+    NamedAccess(RaftAccess all, MachinePrefix address) {
         this.all = all;
         this.address = address;
     }
 
-    Address address() {
+    MachinePrefix address() {
         return address;
     }
 
@@ -35,7 +35,7 @@ final class NamedAccess implements RaftAccess {
 
     @Override
     public RaftAccess machine(String name) {
-        return new NamedAccess(all, address.then(Address.of(name)));
+        return new NamedAccess(all, address.then(MachinePrefix.of(name)));
     }
 
     @Override

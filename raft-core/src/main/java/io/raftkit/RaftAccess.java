@@ -1,7 +1,7 @@
 package io.raftkit;
 
 import io.raftkit.error.EventsDroppedException;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Published;
@@ -64,7 +64,7 @@ public interface RaftAccess {
      * @throws IllegalArgumentException if the name is empty or longer than 255 bytes
      */
     default RaftAccess machine(String name) {
-        return new NamedAccess(this, Address.of(name));
+        return new NamedAccess(this, MachinePrefix.of(name));
     }
 
     /** The link that {@link Session} and libraries built on sessions use. */

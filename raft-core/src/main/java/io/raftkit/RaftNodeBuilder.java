@@ -13,7 +13,7 @@ import io.raftkit.model.Suffrage;
 import io.raftkit.runtime.NodeRuntime;
 import io.raftkit.runtime.ThreadEventLoops;
 import io.raftkit.runtime.limits.NodeLimits;
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.node.Listeners;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Outvoting;
@@ -331,7 +331,7 @@ public final class RaftNodeBuilder {
      * @throws IllegalArgumentException if the node is not among the members, or a member is named twice
      */
     public RaftNode build() {
-        return new RaftNode(runtime(Hosting.LONE));
+        return new RaftNode(runtime(HostServices.LONE));
     }
 
     /** Replaces the effect of {@link #members} and {@link #joinAs}. */
@@ -341,7 +341,7 @@ public final class RaftNodeBuilder {
         return this;
     }
 
-    NodeRuntime runtime(Hosting hosting) {
+    NodeRuntime runtime(HostServices hosting) {
         NodeId self = required(id, "id");
         RandomGenerator source = random == null ? new SplittableRandom(new SecureRandom().nextLong()) : random;
         NodeSettings settings = new NodeSettings(

@@ -2,7 +2,7 @@ package io.raftkit;
 
 import io.raftkit.error.RaftException;
 import io.raftkit.error.UndecidedException;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Bytes;
 import io.raftkit.session.ClientSession;
 import io.raftkit.session.OutcomeQuery;
@@ -57,7 +57,7 @@ public final class Session implements AutoCloseable {
         return new SessionOpening<>(access.sessions(), timeout, machineOf(access), Session::new).begin();
     }
 
-    private static @Nullable Address machineOf(RaftAccess access) {
+    private static @Nullable MachinePrefix machineOf(RaftAccess access) {
         return access instanceof NamedAccess named ? named.address() : null;
     }
 
@@ -157,7 +157,7 @@ public final class Session implements AutoCloseable {
     public static CompletableFuture<Bytes> ask(RaftAccess access, Bytes handle, Duration maxWait) {
         OutcomeQuery query = new OutcomeQuery(access.sessions(), handle, maxWait);
         CompletableFuture<Bytes> answer = query.ask();
-        Address machine = query.machine(machineOf(access));
+        MachinePrefix machine = query.machine(machineOf(access));
         return machine == null ? answer : RequestFuture.map(answer, machine::result);
     }
 

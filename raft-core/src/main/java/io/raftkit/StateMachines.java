@@ -2,13 +2,13 @@ package io.raftkit;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.StateMachineException;
-import io.raftkit.machines.AbsentPart;
-import io.raftkit.machines.AbsentParts;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.AbsentMachine;
+import io.raftkit.machines.AbsentMachines;
 import io.raftkit.machines.Blocks;
-import io.raftkit.machines.Names;
-import io.raftkit.machines.Part;
-import io.raftkit.machines.Parts;
+import io.raftkit.machines.MachinePrefix;
+import io.raftkit.machines.NamedMachine;
+import io.raftkit.machines.NamedMachines;
+import io.raftkit.machines.RoutingGuard;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.TimedCommand;
@@ -89,11 +89,11 @@ import java.util.Set;
  * state; a wrapper needs {@code wrappedStateMachines} for that.
  */
 public final class StateMachines implements StateMachine {
-    private final Address first;
-    private final Map<Address, Part> parts;
+    private final MachinePrefix first;
+    private final Map<MachinePrefix, NamedMachine> parts;
     private final boolean isRestoredByName;
-    private final Set<Address> removed;
-    private final AbsentParts absent;
+    private final Set<MachinePrefix> removed;
+    private final AbsentMachines absent;
 
     /**
      * Whether a second state machine is in use. Until then, snapshots hold only the first, which members that do not
@@ -101,9 +101,13 @@ public final class StateMachines implements StateMachine {
      */
     private boolean isShared;
 
-    private StateMachines(Address first, Map<Address, Part> parts, boolean isRestoredByName, Set<Address> removed) {
-        for (Address address : parts.keySet()) {
-            if (removed.contains(address) || address.equals(AbsentParts.MISSED)) {
+    private StateMachines(
+            MachinePrefix first,
+            Map<MachinePrefix, NamedMachine> parts,
+            boolean isRestoredByName,
+            Set<MachinePrefix> removed) {
+        for (MachinePrefix address : parts.keySet()) {
+            if (removed.contains(address) || address.equals(AbsentMachines.MISSED)) {
                 throw new IllegalArgumentException(
                         "the name " + address.name() + " is removed or reserved: give the state machine another one");
             }
@@ -112,7 +116,7 @@ public final class StateMachines implements StateMachine {
         this.parts = parts;
         this.isRestoredByName = isRestoredByName;
         this.removed = removed;
-        this.absent = new AbsentParts(address -> isRestoredByName || removed.contains(address));
+        this.absent = new AbsentMachines(address -> isRestoredByName || removed.contains(address));
     }
 
     /**
@@ -121,8 +125,8 @@ public final class StateMachines implements StateMachine {
      * @param name 1 to 255 bytes in UTF-8
      */
     public static StateMachines of(String name, StateMachine machine) {
-        Address first = Address.of(name);
-        return new StateMachines(first, Map.of(first, Part.first(first, onHeap(machine))), false, Set.of());
+        MachinePrefix first = MachinePrefix.of(name);
+        return new StateMachines(first, Map.of(first, NamedMachine.first(first, onHeap(machine))), false, Set.of());
     }
 
     private static StateMachine onHeap(StateMachine machine) {
@@ -145,9 +149,9 @@ public final class StateMachines implements StateMachine {
      *     notified of ended sessions
      */
     public StateMachines and(String name, StateMachine machine, int since) {
-        Map<Address, Part> more = new LinkedHashMap<>(parts);
-        Address address = Address.of(name);
-        if (more.put(address, Part.further(address, onHeap(machine), since)) != null) {
+        Map<MachinePrefix, NamedMachine> more = new LinkedHashMap<>(parts);
+        MachinePrefix address = MachinePrefix.of(name);
+        if (more.put(address, NamedMachine.further(address, onHeap(machine), since)) != null) {
             throw new IllegalArgumentException("there are two state machines with the name " + name);
         }
         return new StateMachines(first, more, isRestoredByName, removed);
@@ -158,8 +162,8 @@ public final class StateMachines implements StateMachine {
      * Once the node has taken a snapshot, an earlier version of the application finds that state machine empty.
      */
     public StateMachines removed(String name) {
-        Set<Address> more = new HashSet<>(removed);
-        more.add(Address.of(name));
+        Set<MachinePrefix> more = new HashSet<>(removed);
+        more.add(MachinePrefix.of(name));
         return new StateMachines(first, parts, isRestoredByName, more);
     }
 
@@ -176,11 +180,11 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public OptionalInt check(Bytes command) {
-        Address address = Address.in(command);
+        MachinePrefix address = MachinePrefix.in(command);
         if (address == null) {
             return part(first).machine().check(command);
         }
-        Part part = parts.get(address);
+        NamedMachine part = parts.get(address);
         if (part == null) {
             return OptionalInt.empty(); // the node refuses it, and so does apply
         }
@@ -192,26 +196,26 @@ public final class StateMachines implements StateMachine {
     @Override
     public Bytes apply(ApplyContext context, Bytes command) {
         resetPartsNotInForce(context);
-        Address address = Address.in(command);
+        MachinePrefix address = MachinePrefix.in(command);
         if (address == null) {
-            Part unnamed = part(first);
+            NamedMachine unnamed = part(first);
             return unnamed.toChange().apply(unnamed.contextOf(context), command);
         }
-        Part part = parts.get(address);
+        NamedMachine part = parts.get(address);
         if (part == null) {
             absent.missCommand(context, address, command);
             if (absent.countsElsewhere(context)) {
-                return Address.LOST;
+                return MachinePrefix.LOST;
             }
         }
         if (part == null || !part.isInForce(context)) {
             // The text must not depend on whether this server knows the name: sessions store it.
-            return Address.refused(address.missing());
+            return MachinePrefix.refused(address.missing());
         }
-        return Address.applied(applyTo(part, context, address.contentOf(command)));
+        return MachinePrefix.applied(applyTo(part, context, address.contentOf(command)));
     }
 
-    private Bytes applyTo(Part part, ApplyContext context, Bytes content) {
+    private Bytes applyTo(NamedMachine part, ApplyContext context, Bytes content) {
         isShared |= !part.isFirst();
         return part.toChange().apply(part.contextOf(context), content);
     }
@@ -219,14 +223,14 @@ public final class StateMachines implements StateMachine {
     /** The node has done that when the level began, unless a wrapper hides this object from it. */
     private void resetPartsNotInForce(ApplyContext context) {
         if (context.features() >= Levels.REVISED_RULES) {
-            for (Part part : parts.values()) {
+            for (NamedMachine part : parts.values()) {
                 part.resetUnlessInForce(context.applicationVersion());
             }
         }
     }
 
-    private Part part(Address address) {
-        Part part = parts.get(address);
+    private NamedMachine part(MachinePrefix address) {
+        NamedMachine part = parts.get(address);
         if (part == null) {
             throw new InvalidRequestException("this server has no state machine " + address.name());
         }
@@ -235,10 +239,10 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public Bytes query(Bytes query) {
-        if (query.equals(Names.PROBE)) {
-            return Names.ANSWER;
+        if (query.equals(RoutingGuard.PROBE)) {
+            return RoutingGuard.ANSWER;
         }
-        Address address = Address.in(query);
+        MachinePrefix address = MachinePrefix.in(query);
         return address == null
                 ? part(first).machine().query(query)
                 : part(address).machine().query(address.contentOf(query));
@@ -246,10 +250,10 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public Optional<QueryCapture<Bytes>> captureQuery(Bytes query) {
-        if (query.equals(Names.PROBE)) {
+        if (query.equals(RoutingGuard.PROBE)) {
             return Optional.empty();
         }
-        Address address = Address.in(query);
+        MachinePrefix address = MachinePrefix.in(query);
         return address == null
                 ? part(first).machine().captureQuery(query)
                 : part(address).machine().captureQuery(address.contentOf(query));
@@ -269,7 +273,7 @@ public final class StateMachines implements StateMachine {
         absent.missSessionEnd(context);
     }
 
-    private void notifyOfEnd(Part part, ApplyContext context, long session) {
+    private void notifyOfEnd(NamedMachine part, ApplyContext context, long session) {
         boolean isRevised = context.features() >= Levels.REVISED_RULES;
         if (part.isFirst() || (isRevised ? part.isInForce(context) : isShared)) {
             isShared |= !part.isFirst();
@@ -279,21 +283,21 @@ public final class StateMachines implements StateMachine {
 
     @Override
     public List<?> wrappedStateMachines() {
-        return new Parts(this, parts.values(), () -> isShared |= parts.size() > 1, absent);
+        return new NamedMachines(this, parts.values(), () -> isShared |= parts.size() > 1, absent);
     }
 
     @Override
     public Bytes comparedPart(Bytes command, Bytes result) {
-        Address address = Address.in(command);
+        MachinePrefix address = MachinePrefix.in(command);
         if (address == null) {
             return part(first).machine().comparedPart(command, result);
         }
-        if (!Address.isApplied(result)) {
+        if (!MachinePrefix.isApplied(result)) {
             return result.slice(0, 1); // the status without the reason
         }
         Bytes own = result.slice(1);
         Bytes compared = part(address).machine().comparedPart(address.contentOf(command), own);
-        return compared.equals(own) ? result : Address.applied(compared);
+        return compared.equals(own) ? result : MachinePrefix.applied(compared);
     }
 
     @Override
@@ -301,7 +305,7 @@ public final class StateMachines implements StateMachine {
         if (!isShared && absent.isEmpty()) {
             return part(first).machine().capture();
         }
-        Map<Address, Capture> captures = new LinkedHashMap<>();
+        Map<MachinePrefix, Capture> captures = new LinkedHashMap<>();
         Capture all = new Capture() {
             @Override
             public void writeTo(OutputStream target) throws IOException {
@@ -324,10 +328,10 @@ public final class StateMachines implements StateMachine {
         return all;
     }
 
-    private static void write(Map<Address, Capture> captures, DataOutputStream target) throws IOException {
-        target.writeLong(Address.MARK);
+    private static void write(Map<MachinePrefix, Capture> captures, DataOutputStream target) throws IOException {
+        target.writeLong(MachinePrefix.MARK);
         target.writeInt(captures.size());
-        for (Map.Entry<Address, Capture> each : captures.entrySet()) {
+        for (Map.Entry<MachinePrefix, Capture> each : captures.entrySet()) {
             target.writeUTF(each.getKey().name());
             try (OutputStream part = new Blocks.Output(target)) {
                 each.getValue().writeTo(part);
@@ -342,8 +346,8 @@ public final class StateMachines implements StateMachine {
         InputStream buffered = new BufferedInputStream(source);
         buffered.mark(Long.BYTES);
         Bytes mark = Bytes.wrap(buffered.readNBytes(Long.BYTES));
-        isShared = mark.length() == Long.BYTES && mark.longAt(0) == Address.MARK;
-        Map<Address, Part> lacking = new LinkedHashMap<>(parts);
+        isShared = mark.length() == Long.BYTES && mark.longAt(0) == MachinePrefix.MARK;
+        Map<MachinePrefix, NamedMachine> lacking = new LinkedHashMap<>(parts);
         absent.clear();
         if (isShared) {
             restoreShared(new DataInputStream(buffered), lacking);
@@ -352,7 +356,7 @@ public final class StateMachines implements StateMachine {
             part(first).toChange().restore(buffered);
             lacking.remove(first);
         }
-        for (Part part : lacking.values()) {
+        for (NamedMachine part : lacking.values()) {
             part.reset();
         }
         parts.values().forEach(this::catchUp);
@@ -360,8 +364,8 @@ public final class StateMachines implements StateMachine {
     }
 
     /** Applies the entries that a state machine has missed, if the writer of the snapshot lacked it. */
-    private void catchUp(Part part) {
-        AbsentPart carried = absent.take(part.address());
+    private void catchUp(NamedMachine part) {
+        AbsentMachine carried = absent.take(part.address());
         if (carried == null) {
             return;
         }
@@ -386,7 +390,7 @@ public final class StateMachines implements StateMachine {
     }
 
     /** Restores the state machines that a snapshot has, and removes them from {@code lacking}. */
-    private void restoreShared(DataInputStream source, Map<Address, Part> lacking) throws IOException {
+    private void restoreShared(DataInputStream source, Map<MachinePrefix, NamedMachine> lacking) throws IOException {
         List<String> unknown = new ArrayList<>();
         int count = source.readInt();
         for (int i = 0; i < count; i++) {
@@ -398,12 +402,12 @@ public final class StateMachines implements StateMachine {
                         + first.name() + " on this server: the first must keep its name and stay the first."
                         + " If all requests use names, StateMachines.restoredByName() accepts this snapshot");
             }
-            Address address = Address.of(name);
-            Part part = lacking.remove(address);
+            MachinePrefix address = MachinePrefix.of(name);
+            NamedMachine part = lacking.remove(address);
             InputStream state = new Blocks.Input(source);
             if (part != null) {
                 absent.restore(part, new BufferedInputStream(state));
-            } else if (address.equals(AbsentParts.MISSED)) {
+            } else if (address.equals(AbsentMachines.MISSED)) {
                 isShared = absent.restoreMissed(new DataInputStream(state));
             } else {
                 if (!absent.knows(address)) {
@@ -418,8 +422,8 @@ public final class StateMachines implements StateMachine {
     }
 
     /** A state machine that claims to be as old as the cluster, but is not in the snapshot, was probably renamed. */
-    private static void requireNotRenamed(String name, Map<Address, Part> lacking) {
-        for (Part part : lacking.values()) {
+    private static void requireNotRenamed(String name, Map<MachinePrefix, NamedMachine> lacking) {
+        for (NamedMachine part : lacking.values()) {
             if (part.since() == 0) {
                 throw new StateMachineException("the snapshot has a state machine " + name + ", and this server has "
                         + part.address().name() + " instead: a state machine must keep its name. To replace one, add"

@@ -4,7 +4,7 @@ import static io.raftkit.SharedSnapshotsTest.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.fixtures.Text;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -35,12 +35,12 @@ class EndedSessionsTest {
 
     private static List<String> told(StateMachines machines) {
         return Stream.of("a", "b", "c")
-                .map(name -> machines.query(Address.of(name).header()).toUtf8())
+                .map(name -> machines.query(MachinePrefix.of(name).header()).toUtf8())
                 .toList();
     }
 
     private void useSecond(ApplyContext context) {
-        all.apply(context, Address.of("b").header());
+        all.apply(context, MachinePrefix.of("b").header());
     }
 
     @Test

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkit.fixtures.Holder;
 import io.raftkit.fixtures.Text;
-import io.raftkit.machines.AbsentParts;
-import io.raftkit.machines.Address;
-import io.raftkit.machines.Names;
+import io.raftkit.machines.AbsentMachines;
+import io.raftkit.machines.MachinePrefix;
+import io.raftkit.machines.RoutingGuard;
 import io.raftkit.model.Bytes;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.StateMachine;
@@ -71,12 +71,12 @@ class SharedSnapshotsTest {
     }
 
     private static void write(StateMachine all, String name, String text) {
-        all.apply(new ApplyContext(1, 1, 1), Address.of(name).on(Bytes.utf8(text)));
+        all.apply(new ApplyContext(1, 1, 1), MachinePrefix.of(name).on(Bytes.utf8(text)));
     }
 
     private static List<String> read(StateMachine all, String... names) {
         return List.of(names).stream()
-                .map(name -> all.query(Address.of(name).header()).toUtf8())
+                .map(name -> all.query(MachinePrefix.of(name).header()).toUtf8())
                 .toList();
     }
 
@@ -204,8 +204,8 @@ class SharedSnapshotsTest {
     void commandsThatNoMemberHasAppliedStayWithoutEffect() throws IOException {
         StateMachines lacking = StateMachines.of("a", new Text());
         write(lacking, "b", "too early");
-        lacking.apply(new ApplyContext(1, 1, 1), Names.PROBE);
-        write(lacking, AbsentParts.MISSED.name(), "reserved");
+        lacking.apply(new ApplyContext(1, 1, 1), RoutingGuard.PROBE);
+        write(lacking, AbsentMachines.MISSED.name(), "reserved");
 
         StateMachines both = restored(StateMachines.of("a", new Text()).and("b", new Text(), 2), lacking);
         assertThat(read(both, "b")).containsExactly("");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -199,14 +199,14 @@ class StateMachinesTest {
     @Test
     void aPartOfTheSnapshotEndsWithTheStateMachine() throws IOException {
         StateMachines all = ordersAndStock();
-        all.apply(new ApplyContext(1, 1, 1), Address.of("stock").on(Bytes.utf8("b")));
+        all.apply(new ApplyContext(1, 1, 1), MachinePrefix.of("stock").on(Bytes.utf8("b")));
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         all.capture().writeTo(written);
         Bytes snapshot = Bytes.wrap(written.toByteArray());
 
         StateMachines restored = ordersAndStock();
         restored.restore(snapshot.asInputStream());
-        assertThat(restored.query(Address.of("stock").header()).toUtf8()).isEqualTo("b");
+        assertThat(restored.query(MachinePrefix.of("stock").header()).toUtf8()).isEqualTo("b");
         for (int length = Long.BYTES; length < snapshot.length(); length++) {
             Bytes cut = snapshot.slice(0, length);
             assertThatThrownBy(() -> ordersAndStock().restore(cut.asInputStream()))
@@ -221,7 +221,7 @@ class StateMachinesTest {
             assertThatThrownBy(() -> cluster.node("n1").machine(name)).isInstanceOf(IllegalArgumentException.class);
         }
         assertThatThrownBy(() -> ordersAndStock().and("stock", new Text())).hasMessageContaining("two state machines");
-        Bytes cut = Address.of("stock").header().slice(0, 10);
+        Bytes cut = MachinePrefix.of("stock").header().slice(0, 10);
         Stream.of(cut, cut.slice(0, 9))
                 .forEach(command -> assertThatThrownBy(
                                 () -> cluster.get(cluster.leader().propose(command)))

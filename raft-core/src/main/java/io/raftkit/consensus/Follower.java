@@ -435,7 +435,7 @@ final class Follower extends Role {
     private boolean isForwarded(Proposal proposal) {
         return leader != null
                 && isOwn(proposal)
-                && (server.config.forwardProposals() || OwnLevels.isDeclaration(proposal));
+                && (server.config.forwardProposals() || LocalLevels.isDeclaration(proposal));
     }
 
     private boolean isOwn(Proposal proposal) {

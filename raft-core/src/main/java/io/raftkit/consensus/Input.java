@@ -90,7 +90,7 @@ public sealed interface Input {
     }
 
     /**
-     * The {@linkplain HostBeats beats} of a server's host have stopped or resumed. For this server's own host: its disk
+     * The {@linkplain HostHeartbeats beats} of a server's host have stopped or resumed. For this server's own host: its disk
      * hangs.
      */
     record HostChanged(NodeId peer) implements Input {

@@ -21,7 +21,7 @@ final class Leader extends Role {
     private final Membership membership;
     private final LeadershipTransfer transfer;
     private final Lease lease;
-    private final QuietMarks marks;
+    private final LeaderQuiescence marks;
     private final ReadRounds reads = new ReadRounds();
     private final CommitNotices notices = new CommitNotices();
     private final UncommittedBytes uncommitted = new UncommittedBytes();
@@ -39,7 +39,7 @@ final class Leader extends Role {
         membership = new Membership(server, followers, this::append);
         lease = new Lease(server, followers);
         transfer = new LeadershipTransfer(server, followers, lease);
-        marks = new QuietMarks(server, followers, reads);
+        marks = new LeaderQuiescence(server, followers, reads);
     }
 
     /**

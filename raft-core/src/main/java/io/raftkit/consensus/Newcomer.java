@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * changes with its proposal, and the others repeat it. A proposal or an answer counts only if it repeats the receiver's
  * present nonce: then it was sent after the receiver's last change of proposal.
  *
- * <p>{@link Callers} describes a server that lists only itself, {@link RestoredMembers} those that begin from a backup.
+ * <p>{@link InboundPeers} describes a server that lists only itself, {@link RestoredMembers} those that begin from a backup.
  */
 final class Newcomer extends Role {
     /** The leader re-adds this server after a minute at the earliest, so it need not ask with every heartbeat. */
@@ -66,8 +66,8 @@ final class Newcomer extends Role {
     /** The times of a member's first and latest equal proposal. */
     private record Agreement(long since, long until) {}
 
-    private final Disagreements disagreements;
-    private final Callers callers;
+    private final BootstrapConflicts disagreements;
+    private final InboundPeers callers;
     private final boolean mayFound;
 
     private @Nullable Configuration proposal;
@@ -88,13 +88,13 @@ final class Newcomer extends Role {
     /** Counted since this server detected that it has lost its data. */
     private int introductions;
 
-    private Newcomer(Server server, List<Endpoint> members, Message.@Nullable Join request, Founding founding) {
+    private Newcomer(Server server, List<Endpoint> members, Message.@Nullable Join request, BootstrapPolicy founding) {
         super(server);
         this.members =
                 members.stream().sorted(Comparator.comparing(Endpoint::id)).toList();
         this.request = request;
-        this.disagreements = new Disagreements(server, this.members);
-        this.callers = new Callers(server, founding.listening());
+        this.disagreements = new BootstrapConflicts(server, this.members);
+        this.callers = new InboundPeers(server, founding.listening());
         this.mayFound = founding.isAllowed();
         this.introduceAt = server.now();
         this.nonce = 1 + server.random.nextLong(Long.MAX_VALUE / 2);
@@ -105,7 +105,7 @@ final class Newcomer extends Role {
     static Newcomer of(Server server, RecoveredState state) {
         Configuration stored = server.configuration();
         Newcomer newcomer = RestoredMembers.areIn(stored) && stored.concerns(server.self)
-                ? new Newcomer(server, stored.endpoints(), null, Founding.AT_ONCE)
+                ? new Newcomer(server, stored.endpoints(), null, BootstrapPolicy.AT_ONCE)
                 : new Newcomer(server, state.members(), request(server, state), state.founding());
         Incarnation former = state.log().former();
         if (former != null) {

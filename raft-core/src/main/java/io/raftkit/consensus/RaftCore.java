@@ -196,7 +196,7 @@ public final class RaftCore {
     }
 
     private void take(Input input) {
-        if (Quietness.wakes(input)) {
+        if (Quiescence.wakes(input)) {
             role.wakeFor(input);
         }
         boolean isIgnored = input instanceof Input.Receive received && !isAccepted(received.from(), received.message());

@@ -28,8 +28,8 @@ public record RecoveredState(
         @Nullable Suffrage joinAs,
         String address,
         Levels levels,
-        HostBeats beats,
-        Founding founding) {
+        HostHeartbeats beats,
+        BootstrapPolicy founding) {
     public RecoveredState {
         members = List.copyOf(members);
     }
@@ -42,8 +42,8 @@ public record RecoveredState(
             @Nullable Suffrage joinAs,
             String address,
             Levels levels,
-            HostBeats beats) {
-        this(log, snapshot, members, joinAs, address, levels, beats, Founding.AT_ONCE);
+            HostHeartbeats beats) {
+        this(log, snapshot, members, joinAs, address, levels, beats, BootstrapPolicy.AT_ONCE);
     }
 
     /** The state of a server without a host. */
@@ -54,7 +54,7 @@ public record RecoveredState(
             @Nullable Suffrage joinAs,
             String address,
             Levels levels) {
-        this(log, snapshot, members, joinAs, address, levels, HostBeats.NONE);
+        this(log, snapshot, members, joinAs, address, levels, HostHeartbeats.NONE);
     }
 
     /** The state of a server that knows no levels. */

@@ -42,7 +42,7 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
         return false;
     }
 
-    /** Whether this server has fallen quiet: see {@link Quietness}. */
+    /** Whether this server has fallen quiet: see {@link Quiescence}. */
     boolean isQuiet() {
         return false;
     }

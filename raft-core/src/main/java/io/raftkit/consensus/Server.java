@@ -40,7 +40,7 @@ final class Server {
     final RandomGenerator random;
     final Outbox outbox;
     final TermRuns log;
-    final Quietness quietness;
+    final Quiescence quietness;
 
     final HandoverBackoff handoverBackoff = new HandoverBackoff();
     final WarmUp warmUp = new WarmUp();
@@ -76,7 +76,7 @@ final class Server {
     /** Whether the configuration that has admitted this server makes it a voter. */
     private boolean isAdmittedVoter;
 
-    final OwnLevels levels;
+    final LocalLevels levels;
 
     MemberPolicy memberPolicy = MemberPolicy.NONE;
 
@@ -103,8 +103,8 @@ final class Server {
         this.outbox = new Outbox(self, log.lastIndex(), now);
         this.hardState = state.log().hardState();
         this.address = state.address();
-        this.levels = new OwnLevels(state.levels());
-        this.quietness = new Quietness(this, state.beats());
+        this.levels = new LocalLevels(state.levels());
+        this.quietness = new Quiescence(this, state.beats());
         this.search = new LeaderSearch(this, state);
         warmUp.begin(log.lastIndex(), now);
         logged(state.log().lastTimestamp());

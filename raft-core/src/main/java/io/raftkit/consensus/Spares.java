@@ -26,16 +26,16 @@ final class Spares {
     private final Server server;
     private final Followers followers;
     private final MemberPolicy policy;
-    private final Silences silences;
+    private final FailureDetector silences;
 
     Spares(Server server, Followers followers) {
         this.server = server;
         this.followers = followers;
         this.policy = server.memberPolicy;
-        this.silences = new Silences(server, followers);
+        this.silences = new FailureDetector(server, followers);
     }
 
-    /** See {@link Silences#count}. */
+    /** See {@link FailureDetector#count}. */
     void countSilence(long dueAt) {
         if (keepsVoters() || !policy.removeAfter().isZero()) {
             silences.count(dueAt);

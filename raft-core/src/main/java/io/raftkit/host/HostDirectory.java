@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * log/                        the shared log
  * drained, moves/, growing/   see placement.Marks
  * groups/host                 the host and its deployment; in the second line, the incarnation of its log
- * groups/NAME.removed         see OwnStores
+ * groups/NAME.removed         see CustomStores
  * groups/NAME-INCARNATION.first  see FirstMemberFiles
  * groups/NAME-INCARNATION/
  *   log/                      for a log of the group's own, with its LogBinding

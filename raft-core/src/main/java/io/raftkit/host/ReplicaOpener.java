@@ -37,7 +37,7 @@ final class ReplicaOpener {
     private final HostSettings settings;
     private final HostPorts ports;
     private final SharedPorts shared;
-    private final OwnStores ownStores;
+    private final CustomStores ownStores;
     private final GroupPlan plan;
     private final GroupId group;
     private final Incarnation incarnation;
@@ -46,7 +46,7 @@ final class ReplicaOpener {
             HostSettings settings,
             HostPorts ports,
             SharedPorts shared,
-            OwnStores ownStores,
+            CustomStores ownStores,
             GroupPlan plan,
             Incarnation incarnation) {
         this.settings = settings;

@@ -1,6 +1,6 @@
 package io.raftkit.host;
 
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.spi.EventLoops;
 import io.raftkit.spi.LogStore;
 import io.raftkit.spi.SnapshotStore;
@@ -15,4 +15,4 @@ public record ReplicaPorts(
         @Nullable SnapshotStore snapshots,
         Transport transport,
         EventLoops loops,
-        Hosting hosting) {}
+        HostServices hosting) {}

@@ -45,7 +45,7 @@ public final class Replicas implements AutoCloseable {
     private final HostSettings settings;
     private final HostPorts ports;
     private final SharedPorts shared;
-    private final OwnStores ownStores;
+    private final CustomStores ownStores;
     private final EventLoop closer;
     private final List<Observer> observers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -66,7 +66,7 @@ public final class Replicas implements AutoCloseable {
         this.settings = settings;
         this.ports = ports;
         this.shared = new SharedPorts(settings, ports);
-        this.ownStores = new OwnStores(settings, ports.directory());
+        this.ownStores = new CustomStores(settings, ports.directory());
         this.closer = shared.ownLoops().open(settings.id() + "-closing");
     }
 

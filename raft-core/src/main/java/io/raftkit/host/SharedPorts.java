@@ -9,7 +9,7 @@ import io.raftkit.model.Risk;
 import io.raftkit.runtime.Closing;
 import io.raftkit.runtime.limits.SharedLimits;
 import io.raftkit.runtime.node.ActiveVersions;
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.spi.DiskListener;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.EventLoops;
@@ -80,8 +80,8 @@ public final class SharedPorts implements AutoCloseable, RiskSource {
         return loops.view(group);
     }
 
-    Hosting hostingOf(GroupPlan plan) {
-        return new Hosting(limits.open(), watch.view(plan.group(), plan.log() == null), versions);
+    HostServices hostingOf(GroupPlan plan) {
+        return new HostServices(limits.open(), watch.view(plan.group(), plan.log() == null), versions);
     }
 
     @Override

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the events of several state machines apart. A node keeps each with the {@link Address} of its state machine in
+ * Tells the events of several state machines apart. A node keeps each with the {@link MachinePrefix} of its state machine in
  * front, and with another mark in it if that is the first one. Followers get the events of one state machine, without
  * an address:
  *
@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class Events {
-    /** Differs from {@link Address#MARK} in its last byte only. */
-    private static final long MARK_OF_FIRST = Address.MARK + 1;
+    /** Differs from {@link MachinePrefix#MARK} in its last byte only. */
+    private static final long MARK_OF_FIRST = MachinePrefix.MARK + 1;
 
     private static final int LAST_BYTE_OF_MARK = Long.BYTES - 1;
 
     private Events() {}
 
     /** An event of the first state machine, which has this address, as a node keeps it. */
-    public static Bytes ofFirst(Address address, Bytes content) {
+    public static Bytes ofFirst(MachinePrefix address, Bytes content) {
         byte[] event = new byte[address.header().length() + content.length()];
         address.header().copyTo(event, 0);
         content.copyTo(event, address.header().length());
@@ -45,22 +45,22 @@ public final class Events {
     /** The content of an event of the first or only state machine; null if it is another one's. */
     static @Nullable Bytes withoutName(Bytes event) {
         int at = 0;
-        while (Address.endOfHeader(event, at, MARK_OF_FIRST) > at) { // StateMachines may be nested
-            at = Address.endOfHeader(event, at, MARK_OF_FIRST);
+        while (MachinePrefix.endOfHeader(event, at, MARK_OF_FIRST) > at) { // StateMachines may be nested
+            at = MachinePrefix.endOfHeader(event, at, MARK_OF_FIRST);
         }
         Bytes content = at == 0 ? event : event.slice(at);
-        return Address.in(content) == null ? content : null;
+        return MachinePrefix.in(content) == null ? content : null;
     }
 
     /** The content of an event of the state machine at an address; null if it is another one's. */
-    static @Nullable Bytes at(Address address, Bytes event) {
+    static @Nullable Bytes at(MachinePrefix address, Bytes event) {
         int length = address.header().length();
         boolean isOwn = event.length() >= length
                 && withPlainMarks(event.slice(0, length)).equals(address.header());
         return isOwn ? withoutName(event.slice(length)) : null;
     }
 
-    /** Events as clients of earlier releases expect them, which know only {@link Address#MARK}. */
+    /** Events as clients of earlier releases expect them, which know only {@link MachinePrefix#MARK}. */
     public static List<Published> withPlainMarks(List<Published> published) {
         return published.stream()
                 .map(each -> new Published(
@@ -75,12 +75,14 @@ public final class Events {
         }
         byte[] plain = event.toByteArray();
         for (int at = 0; endOfEitherHeader(event, at) > at; at = endOfEitherHeader(event, at)) {
-            plain[at + LAST_BYTE_OF_MARK] = (byte) Address.MARK;
+            plain[at + LAST_BYTE_OF_MARK] = (byte) MachinePrefix.MARK;
         }
         return Bytes.wrap(plain);
     }
 
     private static int endOfEitherHeader(Bytes event, int at) {
-        return Math.max(Address.endOfHeader(event, at, Address.MARK), Address.endOfHeader(event, at, MARK_OF_FIRST));
+        return Math.max(
+                MachinePrefix.endOfHeader(event, at, MachinePrefix.MARK),
+                MachinePrefix.endOfHeader(event, at, MARK_OF_FIRST));
     }
 }

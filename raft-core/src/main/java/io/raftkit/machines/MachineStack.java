@@ -2,7 +2,7 @@ package io.raftkit.machines;
 
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
-import io.raftkit.shapes.Shaped;
+import io.raftkit.shapes.SchemaProvider;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateRows;
@@ -121,11 +121,11 @@ public final class MachineStack implements RiskSource {
     }
 
     /** The parts of each declared {@code StateMachines}. */
-    public List<Parts> named() {
+    public List<NamedMachines> named() {
         return declared.stream()
                 .map(Layer::declared)
-                .filter(Parts.class::isInstance)
-                .map(Parts.class::cast)
+                .filter(NamedMachines.class::isInstance)
+                .map(NamedMachines.class::cast)
                 .toList();
     }
 
@@ -141,14 +141,14 @@ public final class MachineStack implements RiskSource {
     }
 
     /** The layers that know their schemas, in or below a declared layer. */
-    public List<Shaped> schemasIn(Object machine) {
-        return outermostIn(machine, Shaped.class)
+    public List<SchemaProvider> schemasIn(Object machine) {
+        return outermostIn(machine, SchemaProvider.class)
                 .filter(MachineStack::hasSchema)
                 .toList();
     }
 
     private static boolean hasSchema(Object machine) {
-        return machine instanceof Shaped types
+        return machine instanceof SchemaProvider types
                 && types.commandType().or(types::stateType).isPresent();
     }
 
@@ -173,11 +173,11 @@ public final class MachineStack implements RiskSource {
     }
 
     private Map<String, TimerSource<Bytes>> timersOf(StateMachine machine) {
-        if (!(declaredBy(machine) instanceof Parts named && named.belongTo(machine))) {
+        if (!(declaredBy(machine) instanceof NamedMachines named && named.belongTo(machine))) {
             return Map.of("", machine); // a wrapper is never bypassed, because it may change the commands
         }
         Map<String, TimerSource<Bytes>> timers = new LinkedHashMap<>();
-        for (Part part : named.parts()) {
+        for (NamedMachine part : named.parts()) {
             String name = part.address().name();
             timersOf(part.machine())
                     .forEach((inner, source) ->
@@ -231,7 +231,7 @@ public final class MachineStack implements RiskSource {
     private static boolean mustBeDeclared(Layer hidden, Object wrapper) {
         Object machine = hidden.machine();
         return hasSchema(machine)
-                || (hidden.declared() instanceof Parts parts && parts.size() > 1)
+                || (hidden.declared() instanceof NamedMachines parts && parts.size() > 1)
                 || (machine instanceof Verifiable && !(wrapper instanceof Verifiable))
                 || (machine instanceof StateRows && !(wrapper instanceof StateRows));
     }

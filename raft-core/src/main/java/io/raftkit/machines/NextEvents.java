@@ -26,7 +26,7 @@ public final class NextEvents extends RequestFuture<List<Published>> {
     }
 
     /** Waits for the events of the state machine at {@code address} after {@code index}. */
-    public static CompletableFuture<List<Published>> after(long index, Address address, SessionLink link) {
+    public static CompletableFuture<List<Published>> after(long index, MachinePrefix address, SessionLink link) {
         NextEvents next = new NextEvents(event -> Events.at(address, event), link);
         next.follow(index);
         return next;

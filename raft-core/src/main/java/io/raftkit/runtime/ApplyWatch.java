@@ -1,7 +1,7 @@
 package io.raftkit.runtime;
 
-import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.request.ReadQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -16,14 +16,14 @@ final class ApplyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyWatch.class);
 
     private final NodeSettings settings;
-    private final EarlyParts early;
+    private final PreStartServices early;
     private final NodeComponent node;
     private final ReadQueue reads;
 
     /** As of the last {@link #progress}, on the watching thread. The query may have ended since. */
     private boolean isBusy;
 
-    ApplyWatch(NodeSettings settings, EarlyParts early, NodeComponent node) {
+    ApplyWatch(NodeSettings settings, PreStartServices early, NodeComponent node) {
         this.settings = settings;
         this.early = early;
         this.node = node;

@@ -10,8 +10,8 @@ import io.raftkit.model.Proposal;
 import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.health.ServiceProbe;
 import io.raftkit.runtime.membership.ClientAddresses;
+import io.raftkit.runtime.membership.ForeignClusterDetector;
 import io.raftkit.runtime.membership.JoinRequests;
-import io.raftkit.runtime.membership.OtherClusters;
 import io.raftkit.runtime.membership.StaleDiskDetector;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.Inbox;
@@ -52,7 +52,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
     private final StaleDiskDetector staleDisk;
     private final ClientAddresses clientAddresses;
 
-    private final OtherClusters otherClusters;
+    private final ForeignClusterDetector otherClusters;
 
     @Inject
     MessageDispatcher(
@@ -71,7 +71,7 @@ final class MessageDispatcher implements Transport.Receiver, GroupWatch.Listener
             ServiceProbe probe,
             StaleDiskDetector staleDisk,
             ClientAddresses clientAddresses,
-            OtherClusters otherClusters) {
+            ForeignClusterDetector otherClusters) {
         this.otherClusters = otherClusters;
         this.peers = peers;
         this.lifecycle = lifecycle;

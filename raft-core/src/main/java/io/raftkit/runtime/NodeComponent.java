@@ -9,20 +9,20 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.apply.Applier;
 import io.raftkit.runtime.apply.CleanStop;
-import io.raftkit.runtime.checksum.FirstState;
+import io.raftkit.runtime.checksum.InitialStateDigest;
 import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.health.Gauges;
 import io.raftkit.runtime.health.HealthCheck;
 import io.raftkit.runtime.health.RiskCheck;
 import io.raftkit.runtime.membership.ClientAddresses;
-import io.raftkit.runtime.membership.OtherClusters;
-import io.raftkit.runtime.node.EarlyParts;
+import io.raftkit.runtime.membership.ForeignClusterDetector;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.node.Thresholds;
-import io.raftkit.runtime.repair.DamageWatch;
+import io.raftkit.runtime.repair.Scrubber;
 import io.raftkit.runtime.repair.StateRebuild;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.StartedNode;
@@ -33,7 +33,7 @@ import io.raftkit.runtime.snapshot.SnapshotSender;
 import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.timer.LeaderTimers;
-import io.raftkit.runtime.upgrade.ShapeCheck;
+import io.raftkit.runtime.upgrade.SchemaCheck;
 import io.raftkit.runtime.upgrade.VersionCheck;
 import io.raftkit.runtime.upgrade.VersionDeclarer;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Wires the parts of a recovered node. Creating them has no effects: {@link NodeRuntime} recovers and starts the node.
  */
 @NodeScope
-@Component(dependencies = {NodePorts.class, EarlyParts.class})
+@Component(dependencies = {NodePorts.class, PreStartServices.class})
 interface NodeComponent extends StartedNode {
     RaftLoop raftLoop();
 
@@ -51,7 +51,7 @@ interface NodeComponent extends StartedNode {
 
     Peers peers();
 
-    OtherClusters otherClusters();
+    ForeignClusterDetector otherClusters();
 
     ClientAddresses clientAddresses();
 
@@ -63,7 +63,7 @@ interface NodeComponent extends StartedNode {
 
     LeaderTimers timers();
 
-    FirstState firstState();
+    InitialStateDigest firstState();
 
     StateRebuild rebuild();
 
@@ -77,11 +77,11 @@ interface NodeComponent extends StartedNode {
 
     HealthWatch healthWatch();
 
-    DamageWatch damageWatch();
+    Scrubber damageWatch();
 
     VersionCheck versionCheck();
 
-    ShapeCheck shapeCheck();
+    SchemaCheck shapeCheck();
 
     VersionDeclarer versionDeclarer();
 
@@ -113,7 +113,7 @@ interface NodeComponent extends StartedNode {
     interface Factory {
         NodeComponent create(
                 NodePorts ports,
-                EarlyParts early,
+                PreStartServices early,
                 @BindsInstance NodeSettings settings,
                 @BindsInstance NodeLoops loops,
                 @BindsInstance RecoveredLog log,

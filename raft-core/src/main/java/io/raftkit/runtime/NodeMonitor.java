@@ -9,11 +9,11 @@ import io.raftkit.model.NodeHealth;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.Risk;
-import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.spi.NodeObserver;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class NodeMonitor {
     /** Returns null until the node has started. */
     private final Supplier<@Nullable NodeComponent> node;
 
-    NodeMonitor(NodeSettings settings, EarlyParts parts, Supplier<@Nullable NodeComponent> node) {
+    NodeMonitor(NodeSettings settings, PreStartServices parts, Supplier<@Nullable NodeComponent> node) {
         this.settings = settings;
         this.lifecycle = parts.lifecycle();
         this.measurements = parts.measurements();

@@ -12,12 +12,12 @@ import io.raftkit.model.RaftKitVersion;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
 import io.raftkit.model.Snapshot;
-import io.raftkit.runtime.membership.Listening;
-import io.raftkit.runtime.node.EarlyParts;
+import io.raftkit.runtime.membership.BootstrapDelay;
 import io.raftkit.runtime.node.EventReporter;
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.node.Thresholds;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.request.CommandCheck;
@@ -57,7 +57,7 @@ public final class NodeRuntime implements AutoCloseable {
 
     private final NodeSettings settings;
     private final NodePorts ports;
-    private final EarlyParts early;
+    private final PreStartServices early;
     private final ConditionTracker condition;
     private final CommandLimit commandLimit;
     private final NodeMonitor monitor;
@@ -84,7 +84,7 @@ public final class NodeRuntime implements AutoCloseable {
         this.settings = settings.withPayloadsUpTo(maxPayloadBytes)
                 .within(ports.hosting().limits());
         this.ports = ports;
-        this.early = EarlyParts.create(
+        this.early = PreStartServices.create(
                 this.settings, ports.listener(), ports.loops(), ports.hosting().watch());
         this.condition = new ConditionTracker(this.settings, ports.snapshots());
         this.commandLimit = new CommandLimit(settings.config().maxCommandBytes(), maxPayloadBytes);
@@ -147,7 +147,7 @@ public final class NodeRuntime implements AutoCloseable {
         if (node != null || isClosing.get()) {
             throw new IllegalStateException(settings + " can be started once only");
         }
-        if (ports.hosting().equals(Hosting.LONE)) { // a host logs it once for all groups
+        if (ports.hosting().equals(HostServices.LONE)) { // a host logs it once for all groups
             LOG.info("{} starts with RaftKit {}", settings, RaftKitVersion.current());
         }
         if (commandLimit.isContradictory()) {
@@ -204,7 +204,7 @@ public final class NodeRuntime implements AutoCloseable {
             wired.comparison().start();
             watch(wired, loops);
             node = wired;
-            Listening.await(settings, ports, wired.peers());
+            BootstrapDelay.await(settings, ports, wired.peers());
         } catch (RuntimeException | Error e) {
             close();
             Library.explain(e).filter(unused -> e instanceof Error).ifPresent(explanation -> {
@@ -240,7 +240,7 @@ public final class NodeRuntime implements AutoCloseable {
                 ports.transport().isReachable(address) ? address : "",
                 settings.levels(),
                 ports.hosting().watch().beats(settings.config()),
-                Listening.founding(settings, ports.transport()));
+                BootstrapDelay.founding(settings, ports.transport()));
         RaftCore core = RaftCore.recover(
                 settings.self(),
                 configOfCore(),

@@ -16,7 +16,7 @@ import io.raftkit.runtime.membership.JoinRequests;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.HeapBytes;
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
@@ -127,7 +127,7 @@ final class RaftLoop implements Effect.Visitor {
             VersionCheck versionCheck,
             Rollout rollout,
             QuietTime quiet,
-            Hosting hosting,
+            HostServices hosting,
             NodeLoops loops) {
         this.core = core;
         this.log = log;

@@ -7,7 +7,7 @@ import io.raftkit.error.OverloadedException;
 import io.raftkit.error.RaftException;
 import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.SessionExpiredException;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClockReading;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * An open session at its client: sends each command until its outcome is known or the session ends. {@code Session}
  * documents the public methods.
  *
- * <p>This object is the only lock for the session, its {@link CommandWindow}, {@link Renewal} and {@link Keeping}. It
+ * <p>This object is the only lock for the session, its {@link CommandWindow}, {@link Renewal} and {@link ResultRetention}. It
  * is never held while a request is sent or the application is called.
  */
 public final class ClientSession {
@@ -90,10 +90,10 @@ public final class ClientSession {
     private final BooleanSupplier isOwnThread;
     private final long id;
     private final Duration timeout;
-    private final @Nullable Address machine;
+    private final @Nullable MachinePrefix machine;
     private final Runnable stop;
     private final Renewal renewal;
-    private final Keeping keeping;
+    private final ResultRetention keeping;
     private final Deadlines deadlines;
     private final RetransmissionTimer retransmission;
 
@@ -109,14 +109,14 @@ public final class ClientSession {
     /** The failure of commands that are proposed after the end; null while the session is open. */
     private @Nullable Supplier<RaftException> end;
 
-    ClientSession(SessionLink link, Duration timeout, @Nullable Address machine, long id, ClockReading openedAt) {
+    ClientSession(SessionLink link, Duration timeout, @Nullable MachinePrefix machine, long id, ClockReading openedAt) {
         this.link = link;
         this.isOwnThread = link::isOwnThread;
         this.id = id;
         this.timeout = timeout;
         this.machine = machine;
         this.renewal = new Renewal(this, window, link, timeout, openedAt);
-        this.keeping = new Keeping(this, window, link);
+        this.keeping = new ResultRetention(this, window, link);
         this.backlog = new SessionBacklog(window, link);
         this.deadlines = new Deadlines(link);
         this.retransmission = new RetransmissionTimer(link::schedule, this::oldest, renewal::renewNow);

@@ -5,7 +5,7 @@ import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.ResultTooLongException;
 import io.raftkit.error.SessionExpiredException;
 import io.raftkit.error.UndecidedException;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Applied;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
@@ -94,9 +94,9 @@ public final class OutcomeQuery {
      *
      * @param assumed is returned if the handle no longer has the command, because a node has refused it
      */
-    public @Nullable Address machine(@Nullable Address assumed) {
+    public @Nullable MachinePrefix machine(@Nullable MachinePrefix assumed) {
         SessionRequest last = handle.requests().get(handle.requests().size() - 1);
-        return last instanceof SessionRequest.Apply apply ? Address.allIn(apply.command()) : assumed;
+        return last instanceof SessionRequest.Apply apply ? MachinePrefix.allIn(apply.command()) : assumed;
     }
 
     /** Sends the requests of the handle until the outcome is known, or {@code maxWait} has passed. */

@@ -1,7 +1,7 @@
 package io.raftkit.session;
 
 import io.raftkit.error.OverloadedException;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.ClockReading;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.SessionLink;
@@ -29,7 +29,7 @@ public final class SessionOpening<S> {
 
     private final SessionLink link;
     private final Duration timeout;
-    private final @Nullable Address machine;
+    private final @Nullable MachinePrefix machine;
     private final Function<ClientSession, S> facade;
     private final long deadline;
     private final CompletableFuture<S> opened;
@@ -44,7 +44,7 @@ public final class SessionOpening<S> {
      * @throws IllegalArgumentException if the timeout is out of range
      */
     public SessionOpening(
-            SessionLink link, Duration timeout, @Nullable Address machine, Function<ClientSession, S> facade) {
+            SessionLink link, Duration timeout, @Nullable MachinePrefix machine, Function<ClientSession, S> facade) {
         if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
             throw new IllegalArgumentException("a session's timeout must be 3 s to 1 hour, not " + timeout);
         }
@@ -61,7 +61,7 @@ public final class SessionOpening<S> {
         Runnable stop = () -> opened.completeExceptionally(ClientSession.stopped(link));
         link.onClose(stop);
         var unused = opened.whenComplete((session, failure) -> link.forget(stop));
-        if (link instanceof Openings.Owner limited) {
+        if (link instanceof SessionOpenLimiter.Owner limited) {
             limited.openings().add(opened, () -> attemptAfter(0));
         } else {
             attemptAfter(0);

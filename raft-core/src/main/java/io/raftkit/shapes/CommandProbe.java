@@ -14,7 +14,7 @@ public final class CommandProbe {
     private static final ThreadLocal<@Nullable List<Arrival>> CURRENT = new ThreadLocal<>();
 
     /** A command as a layer receives it. */
-    public record Arrival(Shaped layer, Bytes command) {}
+    public record Arrival(SchemaProvider layer, Bytes command) {}
 
     private CommandProbe() {}
 
@@ -33,7 +33,7 @@ public final class CommandProbe {
     }
 
     /** Whether this thread only probes, so that the layer need not check the command. */
-    public static boolean intercepts(Shaped layer, Bytes command) {
+    public static boolean intercepts(SchemaProvider layer, Bytes command) {
         List<Arrival> arrivals = CURRENT.get();
         return arrivals != null && arrivals.add(new Arrival(layer, command));
     }

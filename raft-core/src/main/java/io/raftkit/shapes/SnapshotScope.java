@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param versionInForce the application version in force at the snapshot's last entry
  * @param ownVersion the version of this node's application
- * @param recorded for each {@link Shaped#stateType}, the shape in force at that entry, if one is recorded
+ * @param recorded for each {@link SchemaProvider#stateType}, the shape in force at that entry, if one is recorded
  * @param features the feature level at that entry
  */
 public record SnapshotScope(int versionInForce, int ownVersion, Map<Described, Bytes> recorded, int features) {

@@ -9,7 +9,7 @@ import io.raftkit.spi.DurableStateMachine;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RequestFuture;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.typed.json.Writing;
+import io.raftkit.typed.json.EncodingMode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -113,7 +113,7 @@ public record Protocol<C, Q, R>(Codec<C> commands, Codec<Q> queries, Codec<R> re
      * @throws IllegalArgumentException if the command cannot be encoded, or would lose the value of a field
      */
     public Bytes command(C command) {
-        return Writing.COMMAND.run(() -> commands.encode(command));
+        return EncodingMode.COMMAND.run(() -> commands.encode(command));
     }
 
     /**

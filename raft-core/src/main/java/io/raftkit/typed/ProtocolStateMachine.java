@@ -7,11 +7,11 @@ import io.raftkit.model.TimedCommand;
 import io.raftkit.shapes.ApplyScope;
 import io.raftkit.shapes.CommandProbe;
 import io.raftkit.shapes.Described;
-import io.raftkit.shapes.Shaped;
+import io.raftkit.shapes.SchemaProvider;
 import io.raftkit.spi.QueryCapture;
 import io.raftkit.spi.RiskSource;
 import io.raftkit.spi.StateMachine;
-import io.raftkit.typed.json.Writing;
+import io.raftkit.typed.json.EncodingMode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A {@link TypedStateMachine} as the state machine of a node: decodes commands and queries, and encodes results. */
-class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped {
+class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, SchemaProvider {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolStateMachine.class);
 
     /** The codecs of queries, and the functions that answer them. */
@@ -94,7 +94,7 @@ class ProtocolStateMachine<C, Q, R> implements StateMachine, RiskSource, Shaped 
         try {
             return context.features() >= Levels.SHAPES
                     ? done(protocol.results(), result)
-                    : Writing.EARLIER_RESULT.run(() -> done(protocol.results(), result));
+                    : EncodingMode.EARLIER_RESULT.run(() -> done(protocol.results(), result));
         } catch (RuntimeException | StackOverflowError e) {
             if (Long.bitCount(++lostResults) == 1) { // the 1st, 2nd, 4th, ..
                 LOG.warn(

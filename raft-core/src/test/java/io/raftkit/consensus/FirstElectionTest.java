@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class FirstElectionTest {
     @Test
     void onAnOverloadedHostTheFirstElectionsBeginAtOnceOrHalfATimeoutApart() {
-        HostBeats overloaded = new HostBeats() {
+        HostHeartbeats overloaded = new HostHeartbeats() {
             @Override
             public long silence(NodeId peer, long now) {
                 return 0;

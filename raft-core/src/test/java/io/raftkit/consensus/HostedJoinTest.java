@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class HostedJoinTest {
     private static final Configuration THREE = configuration(3);
     private static final Member APPLICANT = member("n4").with(Suffrage.LEARNER);
-    private static final HostBeats BEATS = (peer, now) -> 0;
+    private static final HostHeartbeats BEATS = (peer, now) -> 0;
 
     @Test
     void aRemovedReplicaIsRefusedButANewOneOfItsHostJoins() {

@@ -44,7 +44,7 @@ class QuietTest {
     private boolean isDiskHung;
     private int factor = 1;
 
-    private final HostBeats beats = new HostBeats() {
+    private final HostHeartbeats beats = new HostHeartbeats() {
         @Override
         public long silence(NodeId peer, long now) {
             return loneNodes.contains(peer) ? Long.MAX_VALUE : now - lastBeats.getOrDefault(peer, now);
@@ -179,7 +179,7 @@ class QuietTest {
         assertThat(idles(hosted(MEMBERS.withLeaseMillis(500)).start().leads(), N2, N3))
                 .isEmpty();
         assertThat(idles(hosted(configuration(3)).start().leads(), N2, N3)).isEmpty();
-        assertThat(idles(hosted(MEMBERS).hosted(HostBeats.NONE).start().leads(), N2, N3))
+        assertThat(idles(hosted(MEMBERS).hosted(HostHeartbeats.NONE).start().leads(), N2, N3))
                 .isEmpty();
         lastBeats.put(N3, 0L);
         assertThat(idles(hosted(MEMBERS).start().leads(), N2, N3)).isEmpty();

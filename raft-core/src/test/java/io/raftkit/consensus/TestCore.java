@@ -79,7 +79,7 @@ final class TestCore {
         private @Nullable Suffrage joinAs;
         private String address = "";
         private Levels levels = Levels.NONE;
-        private HostBeats beats = HostBeats.NONE;
+        private HostHeartbeats beats = HostHeartbeats.NONE;
         private final Map<Integer, Configuration> configurations = new TreeMap<>();
 
         private Setup(int members) {
@@ -114,7 +114,7 @@ final class TestCore {
         }
 
         /** Runs the server on a host that receives these beats. */
-        Setup hosted(HostBeats received) {
+        Setup hosted(HostHeartbeats received) {
             beats = received;
             return this;
         }

@@ -11,7 +11,7 @@ import io.raftkit.fixtures.Echo;
 import io.raftkit.fixtures.VirtualCluster;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.TimedCommand;
-import io.raftkit.runtime.request.Caller;
+import io.raftkit.runtime.request.CancellationScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,7 +156,7 @@ class BusyStateMachineTest {
 
     @Test
     void queriesThatWereGivenUpAreNotBegun() {
-        Caller caller = new Caller();
+        CancellationScope caller = new CancellationScope();
         List<CompletableFuture<Bytes>> cancelled = burst(20, 100);
         List<CompletableFuture<Bytes>> left = caller.call(() -> burst(20, 100));
         var unused = cancelled.get(2).thenRun(() -> {

@@ -12,7 +12,7 @@ import io.raftkit.StateMachines;
 import io.raftkit.error.ConfigurationConflictException;
 import io.raftkit.fixtures.Text;
 import io.raftkit.fixtures.VirtualCluster;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
@@ -103,7 +103,7 @@ class RaisedLevelTest {
     @Test
     void aStateMachineThatIsAddedTogetherWithTheLevelBeginsEmptyEverywhere() {
         startAll(node -> node.newestFeatures(Levels.SESSIONS).stateMachine(two()));
-        cluster.get(cluster.leader().propose(Address.of("b").header()));
+        cluster.get(cluster.leader().propose(MachinePrefix.of("b").header()));
         endASession();
         cluster.get(cluster.node("n1").snapshot());
 

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkit.model.Bytes;
-import io.raftkit.typed.json.Writing;
+import io.raftkit.typed.json.EncodingMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -193,7 +193,7 @@ class JsonChangeTest {
         job.retries = 0;
 
         assertThat(flavour.of(Job.class).encode(job)).isEqualTo(json("{'retries':0}"));
-        assertThat(Writing.EARLIER_RESULT.run(() -> flavour.of(Job.class).encode(job)))
+        assertThat(EncodingMode.EARLIER_RESULT.run(() -> flavour.of(Job.class).encode(job)))
                 .isEqualTo(json("{}"));
     }
 

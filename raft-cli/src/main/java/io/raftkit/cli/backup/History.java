@@ -89,7 +89,7 @@ final class History {
      * @param backup a file to use instead of the server's own snapshots
      * @throws BadInputException with the earliest entry that can be reached, if there is no such state
      */
-    Optional<Start> startFor(Cut cut, @Nullable Path backup) throws IOException {
+    Optional<Start> startFor(RewindPoint cut, @Nullable Path backup) throws IOException {
         Start earliest = null;
         for (Path file : backup == null ? stored.newestFirst() : List.of(backup)) {
             Start start = backup == null ? snapshot(file) : backup(file);
@@ -120,7 +120,8 @@ final class History {
                 .filter(Objects::nonNull)
                 .min(Comparator.comparingLong(Start::index))
                 .map(Start::position)
-                .map(first -> " can go back to " + Cut.describe(first.lastIncluded(), first.timestamp()) + " at most")
+                .map(first ->
+                        " can go back to " + RewindPoint.describe(first.lastIncluded(), first.timestamp()) + " at most")
                 .orElse(" has no snapshot or state that its log continues");
         throw new BadInputException(data + reach + ". Its log begins after entry " + base + ": name a backup from"
                 + " after that entry with --from, try the directory of another member, or restore a backup");

@@ -60,7 +60,7 @@ final class RecoverUntil {
             @Nullable Path state,
             @Nullable String address) {}
 
-    private record Plan(StoredEntries entries, Cut cut, History.@Nullable Start start, Endpoint self) {}
+    private record Plan(StoredEntries entries, RewindPoint cut, History.@Nullable Start start, Endpoint self) {}
 
     /** Prints what is kept and given up, and then does that if it is confirmed. */
     void run(Source source, boolean isConfirmed, Consumer<String> out, ObjectNode json) throws IOException {
@@ -106,7 +106,7 @@ final class RecoverUntil {
     }
 
     private Plan plan(Source source, Consumer<String> out, ObjectNode json) throws IOException {
-        Cut cut = new Cut(until);
+        RewindPoint cut = new RewindPoint(until);
         History history = new History(source.data(), source.group(), source.state(), out);
         if (into != null && history.contains(into)) {
             throw new BadInputException("--into " + into + " is within the stores to recover: name another directory");
@@ -114,17 +114,17 @@ final class RecoverUntil {
         history.entries().forEach(cut::add);
         LogReport log = history.entries().report();
         Optional<History.Start> start = history.startFor(cut, backup);
-        String last = Cut.describe(log.shape().last(), cut.lastTimestamp());
+        String last = RewindPoint.describe(log.shape().last(), cut.lastTimestamp());
         LogEntry firstLost = cut.firstLost()
                 .orElseThrow(() -> new BadInputException(
                         "--until " + until + " gives up nothing, because the log in " + source.data() + " ends with "
                                 + last + ": name an earlier entry, or another member's directory"));
         String kept = cut.lastKept()
-                .map(entry -> Cut.describe(entry.id(), entry.timestamp()))
+                .map(entry -> RewindPoint.describe(entry.id(), entry.timestamp()))
                 .orElse("entry " + log.shape().base());
         out.accept("Keeps all up to " + kept + ", from "
                 + start.map(from -> from.path() + " and ").orElse("") + "the log in " + source.data() + ".");
-        out.accept("Gives up " + Cut.describe(firstLost.id(), firstLost.timestamp()) + " to " + last
+        out.accept("Gives up " + RewindPoint.describe(firstLost.id(), firstLost.timestamp()) + " to " + last
                 + " (commands and requests of sessions: " + cut.lostRequests()
                 + "), and all that only other members have.");
         json.put("keptIndex", firstLost.index() - 1)

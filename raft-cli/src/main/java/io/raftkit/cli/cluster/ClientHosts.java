@@ -9,8 +9,8 @@ import io.raftkit.client.RemoteHosts;
 import io.raftkit.client.admin.HostOperations;
 import io.raftkit.client.admin.HostsOfClient;
 import io.raftkit.client.admin.WholeGroups;
+import io.raftkit.client.jobs.HostPreconditions;
 import io.raftkit.client.jobs.Hosts;
-import io.raftkit.client.jobs.NamedHosts;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.error.RaftException;
@@ -68,7 +68,7 @@ final class ClientHosts implements HostsAccess {
 
     /** The host with its address for other hosts, if it answers. */
     private Endpoint running(NodeId id) throws IOException {
-        return NamedHosts.answering(known(), id).endpoint();
+        return HostPreconditions.answering(known(), id).endpoint();
     }
 
     private List<Endpoint> resolve(List<String> hosts) throws IOException {

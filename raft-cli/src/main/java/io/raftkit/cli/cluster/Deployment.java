@@ -2,7 +2,7 @@ package io.raftkit.cli.cluster;
 
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
-import io.raftkit.client.jobs.Unfinished;
+import io.raftkit.client.jobs.UnderReplicatedGroups;
 import io.raftkit.deployment.ReplicaFacts;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.GroupId;
@@ -21,11 +21,11 @@ public final class Deployment {
     private final Survey survey;
     private final List<SurveyedGroup> groups;
     private final Map<GroupId, List<SurveyedGroup>> byName;
-    private final Unfinished unfinished;
+    private final UnderReplicatedGroups unfinished;
 
     public Deployment(Survey survey) {
         this.survey = survey;
-        this.unfinished = new Unfinished(survey);
+        this.unfinished = new UnderReplicatedGroups(survey);
         this.groups = survey.groups();
         this.byName = groups.stream().collect(Collectors.groupingBy(SurveyedGroup::name));
     }

@@ -1,8 +1,8 @@
 package io.raftkit.cli.cluster;
 
 import io.raftkit.client.jobs.CreateGroups;
+import io.raftkit.client.jobs.HostPreconditions;
 import io.raftkit.client.jobs.JoinGroups;
-import io.raftkit.client.jobs.NamedHosts;
 import io.raftkit.client.jobs.RegrowGroups;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
@@ -199,7 +199,7 @@ public final class GroupCommand {
             throws IOException {
         try (HostsAccess hosts = on.hosts()) {
             Deployment deployment = new Deployment(hosts.survey());
-            NamedHosts.answering(deployment.survey(), host);
+            HostPreconditions.answering(deployment.survey(), host);
             List<SurveyedGroup> lacking = deployment.lacking(host);
             List<SurveyedGroup> led = lacking.stream()
                     .filter(group -> group.knownLeader().isPresent())
@@ -292,7 +292,7 @@ public final class GroupCommand {
             throws IOException, InterruptedException {
         try (HostsAccess hosts = on.hosts()) {
             Survey survey = hosts.survey();
-            NamedHosts.requireKnown(survey, from);
+            HostPreconditions.requireKnown(survey, from);
             SurveyedGroup group = new Deployment(survey).group(name, from);
             if (!group.members().contains(from) && !group.replicas().containsKey(from)) {
                 throw new IOException("host " + from + " has no replica of group " + name + ", whose members are "
@@ -328,7 +328,7 @@ public final class GroupCommand {
         try (HostsAccess hosts = on.hosts()) {
             Deployment deployment = new Deployment(hosts.survey());
             if (only != null) {
-                NamedHosts.requireKnown(deployment.survey(), only);
+                HostPreconditions.requireKnown(deployment.survey(), only);
             }
             SurveyedGroup group = only == null ? deployment.group(name) : deployment.group(name, only);
             List<NodeId> down = deployment.down(group);

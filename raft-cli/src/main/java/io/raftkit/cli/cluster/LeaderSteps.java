@@ -1,6 +1,6 @@
 package io.raftkit.cli.cluster;
 
-import io.raftkit.client.jobs.NamedHosts;
+import io.raftkit.client.jobs.HostPreconditions;
 import io.raftkit.client.jobs.Survey;
 import io.raftkit.client.jobs.SurveyedGroup;
 import io.raftkit.deployment.Step;
@@ -22,7 +22,7 @@ record LeaderSteps(HostsAccess hosts, SurveyedGroup group, Consumer<String> prog
     void replace(NodeId silent, String to, Survey survey) throws IOException, InterruptedException {
         Endpoint target = to.contains("=")
                 ? MemberCommand.parsed(Endpoint::parse, to)
-                : NamedHosts.answering(survey, MemberCommand.parsed(NodeId::of, to))
+                : HostPreconditions.answering(survey, MemberCommand.parsed(NodeId::of, to))
                         .endpoint();
         run(new Step.Move(group.name(), group.cluster(), silent, target), target.id());
     }

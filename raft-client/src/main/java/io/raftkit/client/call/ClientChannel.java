@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
-import io.raftkit.client.protocol.Arrivals;
 import io.raftkit.client.protocol.ClientHandshake;
 import io.raftkit.client.protocol.ClientHandshake.Hello;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
@@ -16,6 +15,7 @@ import io.raftkit.client.protocol.ClientHandshake.Remedy;
 import io.raftkit.client.protocol.ClientHandshake.Welcome;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Limits;
+import io.raftkit.client.protocol.ReadActivityHandler;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Endpoint;
@@ -104,7 +104,7 @@ final class ClientChannel extends ChannelInboundHandlerAdapter {
                         client.own(opened);
                         opened.pipeline()
                                 .addLast(
-                                        new Arrivals(ClientChannel.this::heard),
+                                        new ReadActivityHandler(ClientChannel.this::heard),
                                         new FrameDecoder(),
                                         ClientChannel.this);
                     }

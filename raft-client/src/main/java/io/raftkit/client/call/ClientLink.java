@@ -12,7 +12,7 @@ import io.raftkit.model.ClusterId;
 import io.raftkit.model.Published;
 import io.raftkit.session.ExplainedLink;
 import io.raftkit.session.LeaderAwareLink;
-import io.raftkit.session.Openings;
+import io.raftkit.session.SessionOpenLimiter;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.SessionLink;
 import java.time.Duration;
@@ -21,9 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** How a session reaches the cluster through a client. Each request is sent once: the session sends it again. */
-final class ClientLink implements SessionLink, Openings.Owner, LeaderAwareLink, ExplainedLink {
+final class ClientLink implements SessionLink, SessionOpenLimiter.Owner, LeaderAwareLink, ExplainedLink {
 
-    private final Openings openings = new Openings(this);
+    private final SessionOpenLimiter openings = new SessionOpenLimiter(this);
     private final Calls calls;
     private final Servers servers;
     private final ClientSettings options;
@@ -187,7 +187,7 @@ final class ClientLink implements SessionLink, Openings.Owner, LeaderAwareLink, 
     }
 
     @Override
-    public Openings openings() {
+    public SessionOpenLimiter openings() {
         return openings;
     }
 }

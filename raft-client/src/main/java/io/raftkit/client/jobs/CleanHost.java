@@ -15,7 +15,7 @@ public record CleanHost(List<NodeId> hosts) implements Goal {
 
     @Override
     public void check(Survey survey) {
-        hosts.forEach(host -> NamedHosts.answering(survey, host));
+        hosts.forEach(host -> HostPreconditions.answering(survey, host));
     }
 
     @Override

@@ -17,11 +17,11 @@ public record DrainHost(NodeId host, List<NodeId> targets) implements Goal {
 
     @Override
     public void check(Survey survey) {
-        NamedHosts.answering(survey, host);
+        HostPreconditions.answering(survey, host);
         if (targets.contains(host)) {
             throw new InvalidRequestException("host " + host + " cannot be drained to itself: name other targets");
         }
-        targets.forEach(target -> NamedHosts.requireTarget(survey, target));
+        targets.forEach(target -> HostPreconditions.requireTarget(survey, target));
     }
 
     @Override
@@ -49,7 +49,7 @@ public record DrainHost(NodeId host, List<NodeId> targets) implements Goal {
 
     private static Plan marking(Survey survey, NodeId host, boolean isDrained) {
         Plan plan = new Plan();
-        if (NamedHosts.answering(survey, host).isDrained() != isDrained) {
+        if (HostPreconditions.answering(survey, host).isDrained() != isDrained) {
             String action = isDrained ? "mark as drained" : "mark as not drained";
             plan.add(new Task("host " + host, action, null, hosts -> hosts.run(host, new Step.MarkDrained(isDrained))));
         }

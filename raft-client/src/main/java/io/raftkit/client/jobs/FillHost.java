@@ -19,7 +19,7 @@ import java.util.TreeMap;
 public record FillHost(NodeId host) implements Goal {
     @Override
     public void check(Survey survey) {
-        NamedHosts.requireTarget(survey, host);
+        HostPreconditions.requireTarget(survey, host);
     }
 
     @Override
@@ -108,7 +108,7 @@ public record FillHost(NodeId host) implements Goal {
             this.keepsZones = relief >= 0;
             this.mendsZones = relief > 0
                     && planner.isInMajorityZone(source, group.voters())
-                    && !NamedHosts.answering(survey, target).zone().isEmpty();
+                    && !HostPreconditions.answering(survey, target).zone().isEmpty();
             this.failures = planner.failures(target, group.name());
             this.isBegun = planner.isCatchingUp(target, group.name());
         }

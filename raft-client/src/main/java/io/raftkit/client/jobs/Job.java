@@ -25,7 +25,7 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
             requireSteps(survey);
             goal.check(survey);
             Plan plan = goal.plan(complete(survey), List.of());
-            NamedHosts.unknown(survey, goal.lost()).forEach(plan::warn);
+            HostPreconditions.unknown(survey, goal.lost()).forEach(plan::warn);
             return plan;
         });
     }
@@ -51,7 +51,7 @@ public record Job(Hosts hosts, Goal goal, Set<NodeId> absent) {
         requireSteps(survey);
         Set<NodeId> excused = new TreeSet<>(absent);
         excused.addAll(goal.lost());
-        String gaps = NamedHosts.gaps(survey, excused);
+        String gaps = HostPreconditions.gaps(survey, excused);
         if (goal.needsAllHosts() && !gaps.isEmpty()) {
             throw new UnreachableException("the survey of the hosts may be incomplete: " + gaps
                     + ". Repeat this when all hosts answer, or name those that are down with --without");

@@ -41,7 +41,7 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
                     + ". If one has lost its disk, stop it during the recovery."
                     + " To finish an interrupted recovery, run 'raftkit group regrow'");
         }
-        String gaps = NamedHosts.gaps(survey, lost);
+        String gaps = HostPreconditions.gaps(survey, lost);
         if (!gaps.isEmpty()) {
             throw new UnreachableException("a recovery needs all hosts that are not lost, but " + gaps
                     + ". Start each, or name it as lost if it never returns");
@@ -55,7 +55,7 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
         Planner planner = new Planner(survey).avoid(failed);
         plan.warn("groups that were only on " + Plan.names(lost)
                 + " cannot be seen or recovered: restore them with 'raftkit group restore DIR --missing'");
-        for (Namesakes named : Namesakes.in(survey).values()) {
+        for (SameNameClusters named : SameNameClusters.in(survey).values()) {
             named.current().forEach(group -> plan(group, named, planner, plan));
             if (named.current().isEmpty()) {
                 plan.block(
@@ -66,7 +66,7 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
         return plan;
     }
 
-    private void plan(SurveyedGroup group, Namesakes named, Planner planner, Plan plan) {
+    private void plan(SurveyedGroup group, SameNameClusters named, Planner planner, Plan plan) {
         ReplicaFacts best = group.replicas().values().stream()
                 .filter(replica -> replica.status() != null && replica.cluster().equals(group.cluster()))
                 .max(BY_LAST_ENTRY.thenComparing(RecoverGroups::isMember))
@@ -121,10 +121,11 @@ public record RecoverGroups(Set<NodeId> lost) implements Goal {
                 "recover from " + status.id() + ", to grow to " + voters + " voters",
                 status.id(),
                 new Step.Recover(group.name(), group.cluster(), gone));
-        plan.add(Unfinished.marked(task, status.id(), new Step.MarkGrowing(group.name(), group.cluster(), voters)));
+        plan.add(UnderReplicatedGroups.marked(
+                task, status.id(), new Step.MarkGrowing(group.name(), group.cluster(), voters)));
     }
 
-    private static void regrow(SurveyedGroup group, Namesakes named, Planner planner, Plan plan) {
+    private static void regrow(SurveyedGroup group, SameNameClusters named, Planner planner, Plan plan) {
         int wanted = Lineage.formerVoters(group.cluster());
         if (wanted > 0) {
             named.regrow(group, wanted, planner, plan);

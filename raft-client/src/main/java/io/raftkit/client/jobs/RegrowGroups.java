@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * No group is {@link Unfinished}. Begins no cluster, so it gives up no write, and hosts that were lost may answer.
+ * No group is {@link UnderReplicatedGroups}. Begins no cluster, so it gives up no write, and hosts that were lost may answer.
  *
  * @param kept the groups that keep their present voters
  */
 public record RegrowGroups(List<GroupId> kept) implements Goal {
     @Override
     public void check(Survey survey) {
-        Set<GroupId> known = Namesakes.in(survey).keySet();
+        Set<GroupId> known = SameNameClusters.in(survey).keySet();
         for (GroupId name : kept) {
             if (!known.contains(name)) {
                 throw new InvalidRequestException("there is no group " + name + ": see 'raftkit group list'");
@@ -26,7 +26,7 @@ public record RegrowGroups(List<GroupId> kept) implements Goal {
     public Plan plan(Survey survey, List<Task> failed) {
         Plan plan = new Plan();
         Planner planner = new Planner(survey).avoid(failed);
-        for (Namesakes named : Namesakes.in(survey).values()) {
+        for (SameNameClusters named : SameNameClusters.in(survey).values()) {
             if (kept.contains(named.name())) {
                 named.unfinished().finish(named.name(), plan);
             } else {
@@ -39,7 +39,7 @@ public record RegrowGroups(List<GroupId> kept) implements Goal {
     }
 
     /** Old replicas may have accepted writes since the recovery, so this job does not set them aside. */
-    private static void regrow(SurveyedGroup group, Namesakes named, Planner planner, Plan plan) {
+    private static void regrow(SurveyedGroup group, SameNameClusters named, Planner planner, Plan plan) {
         List<NodeId> old = named.all().stream()
                 .filter(group::supersedes)
                 .flatMap(each -> each.replicas().keySet().stream())

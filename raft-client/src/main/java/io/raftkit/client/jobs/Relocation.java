@@ -41,7 +41,7 @@ final class Relocation {
     }
 
     static List<Relocation> all(Survey survey, Plan plan) {
-        new Unfinished(survey).warn(survey, plan);
+        new UnderReplicatedGroups(survey).warn(survey, plan);
         List<SurveyedGroup> groups = survey.groups();
         Map<GroupId, List<SurveyedGroup>> byName = groups.stream().collect(Collectors.groupingBy(SurveyedGroup::name));
         return groups.stream()
@@ -55,8 +55,8 @@ final class Relocation {
 
     /** Whether at most one cluster of this name is not superseded. If not, the plan says so. */
     boolean requireNoRival() {
-        if (Namesakes.currentOf(ofSameName).size() > 1) {
-            Namesakes.blockAsAmbiguous(name(), plan);
+        if (SameNameClusters.currentOf(ofSameName).size() > 1) {
+            SameNameClusters.blockAsAmbiguous(name(), plan);
             return false;
         }
         return true;
@@ -228,7 +228,7 @@ final class Relocation {
     }
 
     void setAside(NodeId host) {
-        Namesakes.setAside(group, host, ofSameName, plan);
+        SameNameClusters.setAside(group, host, ofSameName, plan);
     }
 
     private ReplicaFacts replica(NodeId host) {

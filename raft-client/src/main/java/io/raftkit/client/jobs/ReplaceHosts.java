@@ -36,7 +36,7 @@ public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements G
                         + " 'raftkit host drain " + host + "'. If it has lost its disk, add --to " + host);
             }
         }
-        targets.forEach(host -> NamedHosts.requireTarget(survey, host));
+        targets.forEach(host -> HostPreconditions.requireTarget(survey, host));
     }
 
     @Override
@@ -51,7 +51,7 @@ public record ReplaceHosts(List<NodeId> dead, List<NodeId> targets) implements G
             }
             for (NodeId host : gone) {
                 if (targets.contains(host)) {
-                    group.move(host, NamedHosts.answering(survey, host).endpoint());
+                    group.move(host, HostPreconditions.answering(survey, host).endpoint());
                 } else {
                     group.moveAway(host, planner, lost());
                 }

@@ -62,7 +62,7 @@ public record RestoreGroups(
 
     /** The backups whose names no host has. */
     public List<GroupId> absent(Survey survey) {
-        Set<GroupId> existing = Namesakes.in(survey).keySet();
+        Set<GroupId> existing = SameNameClusters.in(survey).keySet();
         return backups.keySet().stream()
                 .filter(name -> !existing.contains(name))
                 .toList();
@@ -70,14 +70,14 @@ public record RestoreGroups(
 
     /** The backups whose names belong to groups that have not begun with them. */
     public List<GroupId> taken(Survey survey) {
-        return Namesakes.in(survey).values().stream()
+        return SameNameClusters.in(survey).values().stream()
                 .filter(named -> backups.containsKey(named.name()) && isTaken(named))
-                .map(Namesakes::name)
+                .map(SameNameClusters::name)
                 .toList();
     }
 
     /** A replica does not run while its backup is being written, so that case is left open. */
-    private boolean isTaken(Namesakes named) {
+    private boolean isTaken(SameNameClusters named) {
         return named.current().isEmpty()
                 ? !named.all().isEmpty() && named.stopped().size() != 1
                 : named.current().stream().noneMatch(this::isRestored);
@@ -97,7 +97,7 @@ public record RestoreGroups(
                 .filter(host -> !host.isDrained())
                 .count();
         for (GroupId name : absent(survey)) {
-            members.forEach(host -> NamedHosts.answering(survey, host));
+            members.forEach(host -> HostPreconditions.answering(survey, host));
             if (wanted(name, survey) > usable) {
                 throw refusal("group " + name + " needs " + wanted(name, survey) + " hosts, but only " + usable
                         + " answer and are not drained: start more, or name --members or fewer --replicas");
@@ -122,14 +122,14 @@ public record RestoreGroups(
         Set<GroupId> own = new TreeSet<>(backups.keySet());
         taken(survey).forEach(own::remove);
         Planner planner = new Planner(survey, own).avoid(failed);
-        Map<GroupId, Namesakes> existing = Namesakes.in(survey);
-        Unfinished unfinished = new Unfinished(survey);
+        Map<GroupId, SameNameClusters> existing = SameNameClusters.in(survey);
+        UnderReplicatedGroups unfinished = new UnderReplicatedGroups(survey);
         if (!survey.silent().isEmpty()) {
             plan.warn("no answer from " + Plan.names(survey.silent().keySet())
                     + ": if one returns with old replicas of these groups, run 'raftkit host clean' for it");
         }
         for (GroupId name : backups.keySet()) {
-            Namesakes named = existing.getOrDefault(name, new Namesakes(name, List.of(), unfinished));
+            SameNameClusters named = existing.getOrDefault(name, new SameNameClusters(name, List.of(), unfinished));
             if (!own.contains(name)) {
                 leaveOut(named, survey, plan);
             } else if (named.current().isEmpty() && !named.all().isEmpty()) {
@@ -141,7 +141,7 @@ public record RestoreGroups(
         return plan;
     }
 
-    private void leaveOut(Namesakes named, Survey survey, Plan plan) {
+    private void leaveOut(SameNameClusters named, Survey survey, Plan plan) {
         if (!isOnlyMissing) {
             plan.block(named.name(), "exists, and has not begun with this backup: remove it");
         } else if (named.current().isEmpty()) {
@@ -153,7 +153,7 @@ public record RestoreGroups(
         }
     }
 
-    private void restore(Namesakes named, Survey survey, Planner planner, Plan plan) {
+    private void restore(SameNameClusters named, Survey survey, Planner planner, Plan plan) {
         GroupId name = named.name();
         SurveyedGroup begun =
                 named.current().stream().filter(this::isRestored).findFirst().orElse(null);
@@ -175,7 +175,7 @@ public record RestoreGroups(
                     .map(HostFacts::endpoint)
                     .toList();
         }
-        List<NodeId> voters = Namesakes.ids(present, further);
+        List<NodeId> voters = SameNameClusters.ids(present, further);
         named.checkPlacement(voters, wanted(name, survey), planner, plan);
         if (members.isEmpty() && replicas == 0 && voters.size() < intended(name)) {
             plan.warn(
@@ -192,7 +192,8 @@ public record RestoreGroups(
             Task task =
                     Task.of(name, action, hosts -> upload.apply(name, first)).withTarget(first);
             ClusterId parent = backup(name).metadata().configuration().clusterId();
-            plan.add(Unfinished.marked(task, first, new Step.MarkGrowing(name, parent, wanted(name, survey))));
+            plan.add(UnderReplicatedGroups.marked(
+                    task, first, new Step.MarkGrowing(name, parent, wanted(name, survey))));
         }
     }
 

@@ -8,7 +8,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.raftkit.RaftNode;
 import io.raftkit.client.access.AuditLog;
 import io.raftkit.client.access.Role;
-import io.raftkit.client.protocol.Arrivals;
 import io.raftkit.client.protocol.ClientHandshake;
 import io.raftkit.client.protocol.ClientHandshake.Refusal;
 import io.raftkit.client.protocol.ClientHandshake.Remedy;
@@ -17,6 +16,7 @@ import io.raftkit.client.protocol.Failure;
 import io.raftkit.client.protocol.Frame;
 import io.raftkit.client.protocol.Frame.Kind;
 import io.raftkit.client.protocol.Limits;
+import io.raftkit.client.protocol.ReadActivityHandler;
 import io.raftkit.error.NotLeaderException;
 import io.raftkit.error.OverloadedException;
 import io.raftkit.model.Bytes;
@@ -167,7 +167,9 @@ final class ServedClient extends ChannelInboundHandlerAdapter {
         FrameDecoder decoder = ctx.pipeline().get(FrameDecoder.class);
         decoder.deliverTo(new FrameDecoder.Aggregator(), Limits.MAX_FRAME_BYTES);
         ctx.pipeline().addBefore(ctx.pipeline().context(decoder).name(), null, new KeepAlive(Limits.IDLE_TIMEOUT, log));
-        ctx.pipeline().addBefore(ctx.pipeline().context(decoder).name(), null, new Arrivals(() -> isReplyDue = true));
+        ctx.pipeline()
+                .addBefore(
+                        ctx.pipeline().context(decoder).name(), null, new ReadActivityHandler(() -> isReplyDue = true));
         ctx.pipeline().get(ConnectionErrorHandler.class).handshakeComplete();
         isWelcome = true;
         protocol.appendHosts(channel);

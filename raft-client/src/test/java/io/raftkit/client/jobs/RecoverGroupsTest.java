@@ -83,7 +83,9 @@ class RecoverGroupsTest {
         stop("n1", "n2");
         assertThatThrownBy(() -> recover("n1", "n2")).hasMessageContaining("only 1 of 3");
         Survey survey = reached.survey().join();
-        assertThat(new Unfinished(survey).problem(survey.groups().get(0)).orElseThrow())
+        assertThat(new UnderReplicatedGroups(survey)
+                        .problem(survey.groups().get(0))
+                        .orElseThrow())
                 .contains("has 1 of 3 voters", "group regrow");
 
         start("n1", "n2");

@@ -37,7 +37,7 @@ final class Drain {
     private static final int MOVES_AT_A_TIME = 8;
     private static final int MAX_NAMED = 10;
 
-    private final Site site;
+    private final PlacementContext site;
     private final Moves moves;
     private final List<Endpoint> targets;
     private final Consumer<DrainProgress> listener;
@@ -63,7 +63,7 @@ final class Drain {
      * @param result completed on the loop; if someone else completes it, no further move begins
      */
     Drain(
-            Site site,
+            PlacementContext site,
             Moves moves,
             List<Endpoint> targets,
             Consumer<DrainProgress> listener,
@@ -141,14 +141,14 @@ final class Drain {
         underWay--;
         if (failure == null) {
             unreported.add(new DrainProgress(group, move.target().id(), ++moved, total));
-        } else if (move.hasEnded(Note.State.REFUSED)) {
+        } else if (move.hasEnded(PlacementMessage.State.REFUSED)) {
             refusals.computeIfAbsent(group, any -> new TreeMap<>())
                     .put(move.target().id(), String.valueOf(failure.getMessage()));
             waiting.add(group);
         } else {
             failed(failure);
         }
-        if (move.hasEnded(Note.State.SILENT)) {
+        if (move.hasEnded(PlacementMessage.State.SILENT)) {
             silent.add(move.target().id());
         }
         proceed();

@@ -43,7 +43,7 @@ final class LeaderBalance {
 
     private record Transfer(Replica replica, NodeId from) {}
 
-    private final Site site;
+    private final PlacementContext site;
     private final NodeId self;
     private final Predicate<GroupId> isLeaving;
 
@@ -60,7 +60,7 @@ final class LeaderBalance {
      *
      * @param isLeaving whether this host gives up its replica of a group, and so must not lead it
      */
-    LeaderBalance(Site site, Predicate<GroupId> isLeaving) {
+    LeaderBalance(PlacementContext site, Predicate<GroupId> isLeaving) {
         this.site = site;
         this.self = site.settings().id();
         this.isLeaving = isLeaving;

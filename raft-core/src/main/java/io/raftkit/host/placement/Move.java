@@ -7,9 +7,9 @@ import io.raftkit.error.NodeStoppedException;
 import io.raftkit.error.OutcomeUnknownException;
 import io.raftkit.error.UnreachableException;
 import io.raftkit.host.Replica;
-import io.raftkit.host.placement.Note.Order;
-import io.raftkit.host.placement.Note.Report;
-import io.raftkit.host.placement.Note.State;
+import io.raftkit.host.placement.PlacementMessage.Order;
+import io.raftkit.host.placement.PlacementMessage.Report;
+import io.raftkit.host.placement.PlacementMessage.State;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.Member;
@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The caller's side of one move. It repeats its order to all members, so that the {@link Driver} of any leader has it.
- * Once the leader agrees, it lets the target create a replica, see {@link Arrivals}. It needs no current log and no
+ * The caller's side of one move. It repeats its order to all members, so that the {@link MoveCoordinator} of any leader has it.
+ * Once the leader agrees, it lets the target create a replica, see {@link IncomingMoves}. It needs no current log and no
  * disk space, and the move goes on without it as soon as the target is a member.
  */
 final class Move {
@@ -39,9 +39,9 @@ final class Move {
     private static final Logger LOG = LoggerFactory.getLogger(Move.class);
     private static final int TIMEOUTS_BEFORE_STANDING_IN = 3;
 
-    private final Site site;
+    private final PlacementContext site;
     private final Replica replica;
-    private final Driver ownDriver;
+    private final MoveCoordinator ownDriver;
     private final CompletableFuture<Void> result = new CompletableFuture<>();
     private final long begunAt;
     private Order order;
@@ -56,7 +56,7 @@ final class Move {
     private boolean isDrivenElsewhere;
     private boolean deletesSource;
 
-    Move(Site site, Replica replica, Driver ownDriver) {
+    Move(PlacementContext site, Replica replica, MoveCoordinator ownDriver) {
         this.site = site;
         this.replica = replica;
         this.ownDriver = ownDriver;

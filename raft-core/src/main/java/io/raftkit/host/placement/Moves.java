@@ -3,9 +3,9 @@ package io.raftkit.host.placement;
 import io.raftkit.consensus.HostMessage.MoveResponse;
 import io.raftkit.error.ConfigurationConflictException;
 import io.raftkit.host.Replica;
-import io.raftkit.host.placement.Note.Order;
-import io.raftkit.host.placement.Note.Report;
-import io.raftkit.host.placement.Note.State;
+import io.raftkit.host.placement.PlacementMessage.Order;
+import io.raftkit.host.placement.PlacementMessage.Report;
+import io.raftkit.host.placement.PlacementMessage.State;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Endpoint;
 import io.raftkit.model.GroupId;
@@ -26,13 +26,13 @@ final class Moves {
     /** Further orders of other hosts are dropped; their senders repeat them. */
     private static final int MAX_DRIVERS = 100_000;
 
-    private final Site site;
+    private final PlacementContext site;
     private final Map<GroupId, Move> byGroup = new ConcurrentHashMap<>();
     private final Map<Long, Move> byNumber = new HashMap<>();
-    private final Map<Long, Driver> drivers = new HashMap<>();
+    private final Map<Long, MoveCoordinator> drivers = new HashMap<>();
     private final Set<NodeId> silent = new HashSet<>();
 
-    Moves(Site site) {
+    Moves(PlacementContext site) {
         this.site = site;
     }
 
@@ -104,9 +104,9 @@ final class Moves {
         return Member.joining(new Endpoint(source, "unknown"), suffrage);
     }
 
-    private Driver driver(Order order) {
+    private MoveCoordinator driver(Order order) {
         return drivers.computeIfAbsent(order.number(), number -> {
-            Driver driver = new Driver(site, order);
+            MoveCoordinator driver = new MoveCoordinator(site, order);
             site.loop().execute(() -> driver.tick(() -> drivers.remove(number)));
             return driver;
         });
@@ -135,7 +135,7 @@ final class Moves {
 
     /** The order of a move, if this host has received it. */
     Optional<Order> order(long number) {
-        return Optional.ofNullable(drivers.get(number)).map(Driver::order);
+        return Optional.ofNullable(drivers.get(number)).map(MoveCoordinator::order);
     }
 
     void received(NodeId from, Order order) {
@@ -145,7 +145,7 @@ final class Moves {
     }
 
     void received(NodeId from, Report report) {
-        Driver driver = drivers.get(report.number());
+        MoveCoordinator driver = drivers.get(report.number());
         if (driver != null && report.state().isFinal()) {
             driver.ended(report);
         }

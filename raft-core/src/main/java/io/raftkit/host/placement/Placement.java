@@ -39,13 +39,13 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     /** Further messages are dropped; their senders repeat them. */
     private static final int MAX_WAITING_MESSAGES = 10_000;
 
-    private final Site site;
-    private final Marks marks;
+    private final PlacementContext site;
+    private final PlacementFiles marks;
     private final Moves moves;
-    private final Discards discards;
+    private final OrphanReplicaCleaner discards;
     private final ProvisionalReplicas provisional;
     private final BooleanSupplier isDiskFull;
-    private final Arrivals arrivals;
+    private final IncomingMoves arrivals;
     private final LeaderBalance balance;
 
     /** The futures of the application that are not complete. */
@@ -70,13 +70,13 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
             @Nullable HostDirectory directory,
             BooleanSupplier isDiskFull) {
         EventLoop loop = replicas.shared().ownLoops().open(settings.id() + "-placement");
-        this.site = new Site(settings, replicas, loop, settings.newRandom(), this);
+        this.site = new PlacementContext(settings, replicas, loop, settings.newRandom(), this);
         this.isDiskFull = isDiskFull;
-        this.marks = new Marks(site, directory == null ? null : directory.root());
+        this.marks = new PlacementFiles(site, directory == null ? null : directory.root());
         this.moves = new Moves(site);
-        this.discards = new Discards(site, moves);
+        this.discards = new OrphanReplicaCleaner(site, moves);
         this.provisional = new ProvisionalReplicas(site, marks, moves, discards);
-        this.arrivals = new Arrivals(site, setup, this::objection, provisional);
+        this.arrivals = new IncomingMoves(site, setup, this::objection, provisional);
         this.balance = new LeaderBalance(
                 site, group -> isClosed || isDrained() || !drained.isDone() || moves.isLeaving(group));
     }
@@ -112,23 +112,23 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         } else if (message instanceof HostMessage.MoveResponse response) {
             moves.received(from, response);
         } else if (message instanceof HostMessage.Placing placing) {
-            Notes.decode(placing.content()).ifPresent(note -> dispatch(from, note));
+            PlacementCodec.decode(placing.content()).ifPresent(note -> dispatch(from, note));
         }
     }
 
-    private void dispatch(NodeId from, Note note) {
-        if (note instanceof Note.Order order) {
+    private void dispatch(NodeId from, PlacementMessage note) {
+        if (note instanceof PlacementMessage.Order order) {
             moves.received(from, order);
-        } else if (note instanceof Note.Question question) {
+        } else if (note instanceof PlacementMessage.Question question) {
             discards.received(from, question);
-        } else if (note instanceof Note.Report report) {
+        } else if (note instanceof PlacementMessage.Report report) {
             moves.received(from, report);
             discards.received(report);
             provisional.received(report);
         }
     }
 
-    /** Why this host does not take a replica. For the sign of the move's number, see {@link Note.Order}. */
+    /** Why this host does not take a replica. For the sign of the move's number, see {@link PlacementMessage.Order}. */
     private Optional<String> objection(HostMessage.MoveRequest request) {
         if (!drained.isDone()) {
             return Optional.of("it is being drained");

@@ -3,9 +3,9 @@ package io.raftkit.host.placement;
 import io.raftkit.deployment.Step;
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.host.Replica;
-import io.raftkit.host.placement.Note.Order;
-import io.raftkit.host.placement.Note.Report;
-import io.raftkit.host.placement.Note.State;
+import io.raftkit.host.placement.PlacementMessage.Order;
+import io.raftkit.host.placement.PlacementMessage.Report;
+import io.raftkit.host.placement.PlacementMessage.State;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  * has failed is discarded. An order is saved before its replica is created, so no crash leaves a replica without one.
  */
 final class ProvisionalReplicas {
-    private final Site site;
-    private final Marks marks;
+    private final PlacementContext site;
+    private final PlacementFiles marks;
     private final Moves moves;
-    private final Discards discards;
+    private final OrphanReplicaCleaner discards;
     private final Map<GroupId, Watch> byGroup = new ConcurrentHashMap<>();
 
     /** The orders whose replicas are being created. */
     private final Map<GroupId, Order> expected = new HashMap<>();
 
-    ProvisionalReplicas(Site site, Marks marks, Moves moves, Discards discards) {
+    ProvisionalReplicas(PlacementContext site, PlacementFiles marks, Moves moves, OrphanReplicaCleaner discards) {
         this.site = site;
         this.marks = marks;
         this.moves = moves;

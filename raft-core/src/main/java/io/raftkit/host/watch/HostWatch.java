@@ -1,6 +1,6 @@
 package io.raftkit.host.watch;
 
-import io.raftkit.consensus.HostBeats;
+import io.raftkit.consensus.HostHeartbeats;
 import io.raftkit.consensus.HostMessage;
 import io.raftkit.host.wire.SharedTransport;
 import io.raftkit.model.GroupId;
@@ -30,7 +30,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     /** The groups that a returning host wakes in one heartbeat interval. A lost one wakes all at once. */
     static final int WAKES_PER_ROUND = 100;
 
-    /** The last beat of a host affects the {@link Pace} for so many election timeouts. */
+    /** The last beat of a host affects the {@link TimeoutScaler} for so many election timeouts. */
     private static final int TIMEOUTS_IN_PACE = 4;
 
     private final NodeId self;
@@ -43,7 +43,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     /** Before the start, so that the times in beats are positive. */
     private final long origin;
 
-    private final Pace pace;
+    private final TimeoutScaler pace;
     private final DiskWatch disk;
     private final ElectionLog log;
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
@@ -99,7 +99,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         this.timeout = config.electionTimeout().toNanos();
         this.start = start;
         this.origin = raft.nanoTime() - 1;
-        this.pace = new Pace(self, config);
+        this.pace = new TimeoutScaler(self, config);
         this.disk = new DiskWatch(self, config);
         this.log = new ElectionLog(self, raft);
     }
@@ -226,7 +226,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         isClosed = true;
     }
 
-    private final class Replica implements GroupWatch, HostBeats {
+    private final class Replica implements GroupWatch, HostHeartbeats {
         private final String group;
         private final boolean sharesLog;
 
@@ -244,8 +244,8 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
 
         /** A group with a shorter election timeout than the host's stays awake: it would learn of a loss too late. */
         @Override
-        public HostBeats beats(RaftConfig ofGroup) {
-            return ofGroup.electionTimeout().toNanos() >= timeout ? this : HostBeats.NONE;
+        public HostHeartbeats beats(RaftConfig ofGroup) {
+            return ofGroup.electionTimeout().toNanos() >= timeout ? this : HostHeartbeats.NONE;
         }
 
         @Override

@@ -10,7 +10,7 @@ import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
 import io.raftkit.runtime.session.ReplicatedState;
 import io.raftkit.runtime.version.Declaration;
-import io.raftkit.runtime.version.OwnShapes;
+import io.raftkit.runtime.version.LocalSchemas;
 import io.raftkit.runtime.version.Rollout;
 import io.raftkit.shapes.Change;
 import jakarta.inject.Inject;
@@ -26,7 +26,7 @@ final class LoggedSchemas {
     record Loss(String reason, boolean isField, boolean forbidsReplay) {}
 
     private final NodeSettings settings;
-    private final OwnShapes shapes;
+    private final LocalSchemas shapes;
     private final Declaration own;
     private final Rollout rollout;
     private final ReplicatedState state;
@@ -42,7 +42,7 @@ final class LoggedSchemas {
     private long checkedChanges = -1;
 
     @Inject
-    LoggedSchemas(NodeSettings settings, OwnShapes shapes, Rollout rollout, ReplicatedState state, Peers peers) {
+    LoggedSchemas(NodeSettings settings, LocalSchemas shapes, Rollout rollout, ReplicatedState state, Peers peers) {
         this.settings = settings;
         this.shapes = shapes;
         this.own = shapes.declaration();

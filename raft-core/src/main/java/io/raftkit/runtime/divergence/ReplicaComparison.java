@@ -61,7 +61,7 @@ public final class ReplicaComparison {
 
     private final NodeSettings settings;
     private final RunChecksums checksums;
-    private final FirstStateComparison firstStates;
+    private final InitialStateComparison firstStates;
     private final Peers peers;
     private final EventReporter reporter;
     private final ConditionTracker condition;
@@ -94,7 +94,7 @@ public final class ReplicaComparison {
     ReplicaComparison(
             NodeSettings settings,
             RunChecksums checksums,
-            FirstStateComparison firstStates,
+            InitialStateComparison firstStates,
             Peers peers,
             EventReporter reporter,
             ConditionTracker condition,
@@ -173,7 +173,7 @@ public final class ReplicaComparison {
             if (told != null && takesPart() && told.node().equals(settings.self()) && suspicion.begin(told)) {
                 reporter.replicasDiffer(List.of(told));
             }
-            if (!request.equals(FirstStateComparison.REQUEST) || !takesPart()) {
+            if (!request.equals(InitialStateComparison.REQUEST) || !takesPart()) {
                 peers.send(from, answer(request));
             } else if (checksums.lastApplied() > 0) { // until then, a snapshot may replace the first state
                 firstStates.answer(from);
@@ -206,7 +206,7 @@ public final class ReplicaComparison {
         HashReport report = HashReport.in(response);
         if (report != null) {
             offer(() -> survey.onReport(from, report));
-        } else if (FirstStateComparison.isAnswer(response)) {
+        } else if (InitialStateComparison.isAnswer(response)) {
             offer(() -> {
                 suspicion.onFirstState(from, StateDigest.decode(response.checksums()));
                 if (followers.containsKey(from)) {

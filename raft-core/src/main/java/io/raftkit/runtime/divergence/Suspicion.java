@@ -50,7 +50,7 @@ final class Suspicion {
 
     private final NodeSettings settings;
     private final RunChecksums checksums;
-    private final FirstStateComparison firstStates;
+    private final InitialStateComparison firstStates;
     private final StateSurvey survey;
     private final StateHasher hasher;
     private final ConditionTracker condition;
@@ -75,7 +75,7 @@ final class Suspicion {
     Suspicion(
             NodeSettings settings,
             RunChecksums checksums,
-            FirstStateComparison firstStates,
+            InitialStateComparison firstStates,
             StateSurvey survey,
             StateHasher hasher,
             ConditionTracker condition,
@@ -143,7 +143,7 @@ final class Suspicion {
         if (peers.features() >= Levels.REVISED_RULES) {
             peers.members().stream()
                     .filter(this::needsFirstStateOf)
-                    .forEach(member -> peers.send(member, FirstStateComparison.REQUEST));
+                    .forEach(member -> peers.send(member, InitialStateComparison.REQUEST));
         }
         // After equal states, results alone no longer make the node hand over, until a survey has failed.
         if (open.majority().isEmpty() && !open.isOutvoted() && (pause == 0 || open.isReported())) {

@@ -14,8 +14,8 @@ import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.runtime.state.Divergence;
 import io.raftkit.runtime.version.Declaration;
 import io.raftkit.runtime.version.Declarations;
-import io.raftkit.runtime.version.OwnShapes;
-import io.raftkit.runtime.version.PartShapes;
+import io.raftkit.runtime.version.LocalSchemas;
+import io.raftkit.runtime.version.MachineSchemas;
 import io.raftkit.runtime.version.Rollout;
 import io.raftkit.spi.EventLoop;
 import jakarta.inject.Inject;
@@ -38,7 +38,7 @@ final class UpgradeCheck {
     private static final int MAX_STEPS = 300;
 
     private final NodeSettings settings;
-    private final OwnShapes shapes;
+    private final LocalSchemas shapes;
     private final Rollout rollout;
     private final RunChecksums checksums;
     private final StateSurvey survey;
@@ -57,7 +57,7 @@ final class UpgradeCheck {
     @Inject
     UpgradeCheck(
             NodeSettings settings,
-            OwnShapes shapes,
+            LocalSchemas shapes,
             Rollout rollout,
             RunChecksums checksums,
             StateSurvey survey,
@@ -108,7 +108,7 @@ final class UpgradeCheck {
     }
 
     private static List<Bytes> schemasOfStates(Declaration declaration) {
-        return declaration.parts().stream().map(PartShapes::state).toList();
+        return declaration.parts().stream().map(MachineSchemas::state).toList();
     }
 
     /** Returns the entry that a survey must cover; 0 if none is needed now. */

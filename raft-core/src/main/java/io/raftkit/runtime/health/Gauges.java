@@ -1,6 +1,6 @@
 package io.raftkit.runtime.health;
 
-import io.raftkit.consensus.HostBeats;
+import io.raftkit.consensus.HostHeartbeats;
 import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.LogEntry;
 import io.raftkit.model.NodeGauges;
@@ -13,7 +13,7 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.node.Availability;
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -50,7 +50,7 @@ public final class Gauges {
     private final ReplicaComparison comparison;
     private final LogGrowth growth;
     private final QuietTime quiet;
-    private final HostBeats beats;
+    private final HostHeartbeats beats;
     private final EventLoop clock;
     private final MemberRisks memberRisks;
     private volatile Measured measured = new Measured(0, List.of(), List.of());
@@ -70,7 +70,7 @@ public final class Gauges {
             Availability availability,
             ReplicaComparison comparison,
             QuietTime quiet,
-            Hosting hosting,
+            HostServices hosting,
             NodeLoops loops,
             MemberRisks memberRisks) {
         this.config = settings.config();

@@ -7,7 +7,7 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.runtime.divergence.ReplicaComparison;
 import io.raftkit.runtime.health.ServiceProbe.Stalls;
-import io.raftkit.runtime.membership.OtherClusters;
+import io.raftkit.runtime.membership.ForeignClusterDetector;
 import io.raftkit.runtime.membership.StaleDiskDetector;
 import io.raftkit.runtime.node.Availability;
 import io.raftkit.runtime.node.Lifecycle;
@@ -53,7 +53,7 @@ public final class HealthCheck {
     /** The time without a leader at which all members were first seen connected; null while one is not. */
     private volatile @Nullable Duration connectedAt;
 
-    private final OtherClusters otherClusters;
+    private final ForeignClusterDetector otherClusters;
     private final Rollout rollout;
     private final MemberRisks members;
     private final Gauges gauges;
@@ -70,7 +70,7 @@ public final class HealthCheck {
             SnapshotInstaller installer,
             ServiceProbe probe,
             StaleDiskDetector staleDisk,
-            OtherClusters otherClusters,
+            ForeignClusterDetector otherClusters,
             Rollout rollout,
             MemberRisks members,
             Gauges gauges) {

@@ -5,11 +5,11 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.ReplicaDifference;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.divergence.ReplicaComparison;
-import io.raftkit.runtime.membership.OtherClusters;
-import io.raftkit.runtime.node.EarlyParts;
+import io.raftkit.runtime.membership.ForeignClusterDetector;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
-import io.raftkit.runtime.repair.DamageWatch;
+import io.raftkit.runtime.node.PreStartServices;
+import io.raftkit.runtime.repair.Scrubber;
 import io.raftkit.runtime.request.PendingReads;
 import io.raftkit.runtime.startup.NodePorts;
 import io.raftkit.runtime.version.Rollout;
@@ -22,29 +22,29 @@ import java.util.List;
 @NodeScope
 public final class RiskCheck {
 
-    private final DamageWatch damage;
+    private final Scrubber damage;
     private final NodePorts ports;
     private final ReplicaComparison comparison;
     private final NodeSettings settings;
-    private final EarlyParts early;
+    private final PreStartServices early;
     private final MemberRisks members;
     private final Gauges gauges;
     private final PendingReads reads;
 
-    private final OtherClusters otherClusters;
+    private final ForeignClusterDetector otherClusters;
     private final Rollout rollout;
 
     @Inject
     RiskCheck(
             NodeSettings settings,
-            EarlyParts early,
+            PreStartServices early,
             MemberRisks members,
             Gauges gauges,
             PendingReads reads,
-            DamageWatch damage,
+            Scrubber damage,
             NodePorts ports,
             ReplicaComparison comparison,
-            OtherClusters otherClusters,
+            ForeignClusterDetector otherClusters,
             Rollout rollout) {
         this.rollout = rollout;
         this.otherClusters = otherClusters;

@@ -1,12 +1,12 @@
 package io.raftkit.runtime.health;
 
-import io.raftkit.consensus.HostBeats;
+import io.raftkit.consensus.HostHeartbeats;
 import io.raftkit.consensus.Input;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RequestId;
 import io.raftkit.runtime.node.Availability;
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
@@ -82,7 +82,7 @@ public final class ServiceProbe {
 
     private final NodeId self;
     private final Duration turnTime;
-    private final HostBeats host;
+    private final HostHeartbeats host;
     private final Inbox inbox;
     private final Availability availability;
     private final EventLoop apply;
@@ -118,7 +118,7 @@ public final class ServiceProbe {
     private long leaderlessIn;
 
     @Inject
-    ServiceProbe(NodeSettings settings, Inbox inbox, Availability availability, NodeLoops loops, Hosting hosting) {
+    ServiceProbe(NodeSettings settings, Inbox inbox, Availability availability, NodeLoops loops, HostServices hosting) {
         this.host = hosting.watch().beats(settings.config());
         this.self = settings.self();
         this.turnTime = settings.config().electionTimeout();

@@ -26,7 +26,7 @@ public final class ActiveVersions {
         return byOwnVersion.getOrDefault(own, own);
     }
 
-    /** Standalone nodes all have {@link Hosting#LONE}, and must not affect each other. */
+    /** Standalone nodes all have {@link HostServices#LONE}, and must not affect each other. */
     private static boolean isHeldOnHost(NodeSettings node) {
         return node.holdsVersion() && node.limits().isShared();
     }

@@ -1,6 +1,6 @@
 package io.raftkit.runtime.node;
 
-import io.raftkit.consensus.HostBeats;
+import io.raftkit.consensus.HostHeartbeats;
 import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
@@ -19,8 +19,8 @@ public interface GroupWatch {
     }
 
     /** The beats for the core of a group with these settings. */
-    default HostBeats beats(RaftConfig ofGroup) {
-        return HostBeats.NONE;
+    default HostHeartbeats beats(RaftConfig ofGroup) {
+        return HostHeartbeats.NONE;
     }
 
     /** Reports changes from now on, and at once the hosts that beat. */

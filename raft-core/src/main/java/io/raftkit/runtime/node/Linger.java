@@ -10,7 +10,7 @@ import io.raftkit.spi.EventLoop;
  * requests do not arrive in time, the clients do not work in this way, and the next batches are not delayed.
  *
  * <p>Many remote clients need longer, because each answer and each request is a system call. So a wait stretches with
- * the number of answers, as long as {@link StretchTrials} show a gain. Thread-safe.
+ * the number of answers, as long as {@link LingerTuner} show a gain. Thread-safe.
  */
 final class Linger {
     /** A batch of this size is large enough: the fixed costs no longer matter. */
@@ -22,7 +22,7 @@ final class Linger {
     /** A stretched wait may take this time for each answer. */
     private static final long NANOS_PER_ANSWER = 100_000;
 
-    private final StretchTrials trials = new StretchTrials();
+    private final LingerTuner trials = new LingerTuner();
     private final EventLoop raft;
     private final long usualNanos;
     private final long maxNanos;

@@ -10,10 +10,10 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Published;
 import io.raftkit.model.Snapshot;
 import io.raftkit.runtime.node.Availability;
-import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.Measurements;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.NodeObserver.Request;
@@ -49,7 +49,7 @@ public final class ClientRequests {
 
     /** Requests go to the result of {@code node}, which is null until the node has started. */
     public ClientRequests(
-            NodeSettings settings, CommandCheck check, EarlyParts parts, Supplier<@Nullable StartedNode> node) {
+            NodeSettings settings, CommandCheck check, PreStartServices parts, Supplier<@Nullable StartedNode> node) {
         this.settings = settings;
         this.check = check;
         this.lifecycle = parts.lifecycle();

@@ -2,8 +2,8 @@ package io.raftkit.runtime.request;
 
 import io.raftkit.error.InvalidRequestException;
 import io.raftkit.error.NotLeaderException;
-import io.raftkit.machines.Address;
-import io.raftkit.machines.Names;
+import io.raftkit.machines.MachinePrefix;
+import io.raftkit.machines.RoutingGuard;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Levels;
 import io.raftkit.model.NodeStatus;
@@ -26,7 +26,7 @@ public final class CommandCheck {
     private final NodeSettings settings;
     private final CommandLimit limit;
     private final StateMachine machine;
-    private final Names names;
+    private final RoutingGuard names;
 
     public CommandCheck(NodeSettings settings, CommandLimit limit, ApplicationState application) {
         this.settings = settings;
@@ -86,7 +86,7 @@ public final class CommandCheck {
     }
 
     private int check(Bytes command, StartedNode node, boolean isOfSession) {
-        Address address = Address.in(command);
+        MachinePrefix address = MachinePrefix.in(command);
         if (address != null) {
             requireNames(command, node);
         }
@@ -106,14 +106,14 @@ public final class CommandCheck {
     /** Only the apply loop may probe the state machine. A query makes it do so, while the session retries. */
     private void requireNames(Bytes command, StartedNode node) {
         if (!names.areKnown()) {
-            var unused = node.reads().readAt(0, Names.PROBE);
+            var unused = node.reads().readAt(0, RoutingGuard.PROBE);
             throw new NotLeaderException(settings + " does not know yet whether its state machine has names", null);
         }
         names.requireFor(command);
     }
 
     /** In the log, a command for a state machine that not all members have would stop those without names. */
-    private void requireInForce(Address address, StartedNode node, boolean isOfSession) {
+    private void requireInForce(MachinePrefix address, StartedNode node, boolean isOfSession) {
         NodeStatus status = node.status();
         if (!names.mayBeMissing(address, status.configuration().levels().application())) {
             return;

@@ -7,11 +7,11 @@ import io.raftkit.model.ClockReading;
 import io.raftkit.model.ClusterId;
 import io.raftkit.model.Published;
 import io.raftkit.runtime.node.Availability;
-import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.session.LeaderAwareLink;
-import io.raftkit.session.Openings;
+import io.raftkit.session.SessionOpenLimiter;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
 import io.raftkit.spi.SessionLink;
@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** How a session reaches the cluster through a node in its own process. Its timers run on the node's bulk loop. */
-public final class NodeSessionLink implements SessionLink, Openings.Owner, LeaderAwareLink {
-    private final Openings openings = new Openings(this);
+public final class NodeSessionLink implements SessionLink, SessionOpenLimiter.Owner, LeaderAwareLink {
+    private final SessionOpenLimiter openings = new SessionOpenLimiter(this);
     private final NodeSettings settings;
     private final CommandLimit commandLimit;
     private final Lifecycle lifecycle;
@@ -34,7 +34,7 @@ public final class NodeSessionLink implements SessionLink, Openings.Owner, Leade
     public NodeSessionLink(
             NodeSettings settings,
             CommandLimit commandLimit,
-            EarlyParts parts,
+            PreStartServices parts,
             ClientRequests requests,
             Supplier<StartedNode> node) {
         this.settings = settings;
@@ -133,7 +133,7 @@ public final class NodeSessionLink implements SessionLink, Openings.Owner, Leade
     }
 
     @Override
-    public Openings openings() {
+    public SessionOpenLimiter openings() {
         return openings;
     }
 }

@@ -141,7 +141,7 @@ public final class PendingProposals {
     private final Deque<Batch> accepted = new ArrayDeque<>();
 
     private final PendingRequests<Request> requests;
-    private final CommandGate gate;
+    private final ProposalLoadShedder gate;
     private final NodeSettings settings;
     private final Inbox inbox;
     private final Peers peers;
@@ -168,7 +168,7 @@ public final class PendingProposals {
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
         this.requests = new PendingRequests<>(settings, loops);
-        this.gate = new CommandGate(
+        this.gate = new ProposalLoadShedder(
                 settings.config().requestTimeout(), apply, inbox, availability, lifecycle, this::refuse);
     }
 

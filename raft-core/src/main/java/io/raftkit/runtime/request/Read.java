@@ -14,7 +14,7 @@ final class Read extends IndexedAnswer {
             AtomicIntegerFieldUpdater.newUpdater(Read.class, "begun");
 
     final @Nullable Bytes query;
-    private final @Nullable Caller caller = Caller.current();
+    private final @Nullable CancellationScope caller = CancellationScope.current();
 
     /** Set before the future is returned. */
     @Nullable

@@ -1,7 +1,7 @@
 package io.raftkit.runtime.request;
 
 import io.raftkit.error.OverloadedException;
-import io.raftkit.machines.Names;
+import io.raftkit.machines.RoutingGuard;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.Lifecycle;
@@ -39,7 +39,7 @@ public final class ReadQueue implements RiskSource {
     private final NodeSettings settings;
     private final EventLoop apply;
     private final StateMachine machine;
-    private final Names names;
+    private final RoutingGuard names;
     private final Lifecycle lifecycle;
     private final ConditionTracker condition;
     private final Backlog backlog;

@@ -11,14 +11,14 @@ import io.raftkit.model.LogId;
 import io.raftkit.model.Proposal;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotMetadata;
-import io.raftkit.runtime.checksum.FirstState;
+import io.raftkit.runtime.checksum.InitialStateDigest;
 import io.raftkit.runtime.checksum.RunChecksums;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.version.AdditionCheck;
 import io.raftkit.runtime.version.Declaration;
 import io.raftkit.runtime.version.Declarations;
-import io.raftkit.runtime.version.OwnShapes;
+import io.raftkit.runtime.version.LocalSchemas;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.shapes.ApplyScope;
 import io.raftkit.shapes.SnapshotScope;
@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedState {
     private final ApplicationState application;
     private final StateMachine machine;
-    private final FirstState first;
+    private final InitialStateDigest first;
     private final EventFeed events;
     private final RunChecksums checksums;
     private final Consumer<Bytes> publisher;
     private final @Nullable StateOwner owner;
-    private final OwnShapes shapes;
+    private final LocalSchemas shapes;
     private SessionTable sessions = new SessionTable();
     private Bytes resumedLogSizes = Bytes.EMPTY;
     private @Nullable Configuration configuration;
@@ -61,11 +61,11 @@ public final class ReplicatedState {
 
     /** A state that belongs to no node, and is not compared with that of other members. */
     public ReplicatedState(ApplicationState application, EventFeed events, int ownVersion) {
-        this(application, events, new OwnShapes(application, ownVersion));
+        this(application, events, new LocalSchemas(application, ownVersion));
     }
 
-    private ReplicatedState(ApplicationState application, EventFeed events, OwnShapes shapes) {
-        this(application, events, new RunChecksums(false), new FirstState(application, shapes), shapes, null);
+    private ReplicatedState(ApplicationState application, EventFeed events, LocalSchemas shapes) {
+        this(application, events, new RunChecksums(false), new InitialStateDigest(application, shapes), shapes, null);
     }
 
     @Inject
@@ -73,8 +73,8 @@ public final class ReplicatedState {
             ApplicationState application,
             EventFeed events,
             RunChecksums checksums,
-            FirstState first,
-            OwnShapes shapes,
+            InitialStateDigest first,
+            LocalSchemas shapes,
             @Nullable StateOwner owner) {
         this.shapes = shapes;
         this.owner = owner;

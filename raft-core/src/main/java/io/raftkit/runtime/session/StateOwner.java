@@ -4,7 +4,7 @@ import io.raftkit.model.Bytes;
 import io.raftkit.model.GroupId;
 import io.raftkit.model.Incarnation;
 import io.raftkit.model.NodeId;
-import io.raftkit.runtime.checksum.FirstState;
+import io.raftkit.runtime.checksum.InitialStateDigest;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public record StateOwner(GroupId group, NodeId node, Incarnation incarnation, By
         this(group, node, incarnation, Bytes.EMPTY);
     }
 
-    StateOwner with(FirstState first) {
+    StateOwner with(InitialStateDigest first) {
         return new StateOwner(group, node, incarnation, first.digest());
     }
 

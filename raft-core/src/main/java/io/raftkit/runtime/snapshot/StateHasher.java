@@ -8,7 +8,7 @@ import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.ConditionTracker;
-import io.raftkit.runtime.version.OwnShapes;
+import io.raftkit.runtime.version.LocalSchemas;
 import io.raftkit.shapes.DescribedState;
 import io.raftkit.shapes.SnapshotScope;
 import io.raftkit.spi.EventLoops;
@@ -43,7 +43,7 @@ public final class StateHasher {
 
     private final NodeSettings settings;
     private final ApplicationState application;
-    private final OwnShapes shapes;
+    private final LocalSchemas shapes;
     private final RunChecksums checksums;
     private final SnapshotTaker taker;
     private final ConditionTracker condition;
@@ -65,7 +65,7 @@ public final class StateHasher {
     StateHasher(
             NodeSettings settings,
             ApplicationState application,
-            OwnShapes shapes,
+            LocalSchemas shapes,
             RunChecksums checksums,
             SnapshotTaker taker,
             ConditionTracker condition,

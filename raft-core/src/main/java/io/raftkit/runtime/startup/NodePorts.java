@@ -1,6 +1,6 @@
 package io.raftkit.runtime.startup;
 
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.snapshot.SnapshotSchedule;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.Durability;
@@ -21,7 +21,7 @@ public record NodePorts(
         EventLoops loops,
         NodeListener listener,
         Admission admission,
-        Hosting hosting) {
+        HostServices hosting) {
     public NodePorts {
         log = MarkedLog.of(log);
     }

@@ -1,8 +1,8 @@
 package io.raftkit.runtime.state;
 
 import io.raftkit.machines.MachineStack;
-import io.raftkit.machines.Names;
-import io.raftkit.machines.Parts;
+import io.raftkit.machines.NamedMachines;
+import io.raftkit.machines.RoutingGuard;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.Risk;
 import io.raftkit.spi.DurableStateMachine;
@@ -35,9 +35,9 @@ public final class ApplicationState implements RiskSource {
     private final List<Object> layers;
 
     /** The parts of each {@code StateMachines} among the layers. */
-    private final List<Parts> named;
+    private final List<NamedMachines> named;
 
-    private final Names names;
+    private final RoutingGuard names;
 
     private ApplicationState(StateMachine machine, @Nullable DurableStateMachine durable) {
         this.machine = machine;
@@ -50,7 +50,7 @@ public final class ApplicationState implements RiskSource {
         }
         this.layers = stack.layers(Object.class);
         this.named = stack.named();
-        this.names = new Names(machine, named, stack.mayHideLayers());
+        this.names = new RoutingGuard(machine, named, stack.mayHideLayers());
     }
 
     /**
@@ -93,7 +93,7 @@ public final class ApplicationState implements RiskSource {
     }
 
     /** Tells whether the state machine understands addresses. */
-    public Names names() {
+    public RoutingGuard names() {
         return names;
     }
 
@@ -144,7 +144,7 @@ public final class ApplicationState implements RiskSource {
      * @return the application version in which all of them are in force
      */
     public int captureAllParts() {
-        return named.stream().mapToInt(Parts::captureAll).max().orElse(0);
+        return named.stream().mapToInt(NamedMachines::captureAll).max().orElse(0);
     }
 
     /** Notes that the state machine holds the state of a node from now on. */

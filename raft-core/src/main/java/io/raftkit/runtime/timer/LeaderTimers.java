@@ -4,12 +4,12 @@ import io.raftkit.consensus.RaftCore;
 import io.raftkit.model.Bytes;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.TimedCommand;
-import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.EventReporter;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.request.ClientRequests;
 import io.raftkit.runtime.state.ApplicationState;
 import io.raftkit.runtime.state.ConditionTracker;
@@ -66,7 +66,7 @@ public final class LeaderTimers {
             ApplicationState application,
             NodeSettings settings,
             NodeLoops loops,
-            EarlyParts early,
+            PreStartServices early,
             ConditionTracker condition) {
         this.condition = condition;
         this.core = core;

@@ -4,7 +4,7 @@ import io.raftkit.error.InvalidRequestException;
 import io.raftkit.model.Configuration;
 import io.raftkit.model.Levels;
 import io.raftkit.runtime.node.ActiveVersions;
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.node.Lifecycle;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -24,7 +24,7 @@ public final class VersionCheck {
     private volatile int featuresInUse;
 
     @Inject
-    VersionCheck(NodeSettings settings, Lifecycle lifecycle, Hosting hosting) {
+    VersionCheck(NodeSettings settings, Lifecycle lifecycle, HostServices hosting) {
         this.settings = settings;
         this.lifecycle = lifecycle;
         this.ofHost = hosting.versions();

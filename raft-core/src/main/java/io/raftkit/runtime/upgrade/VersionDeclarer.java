@@ -19,7 +19,7 @@ import io.raftkit.runtime.snapshot.StateCommitter;
 import io.raftkit.runtime.state.Durability;
 import io.raftkit.runtime.version.Declaration;
 import io.raftkit.runtime.version.Declarations;
-import io.raftkit.runtime.version.OwnShapes;
+import io.raftkit.runtime.version.LocalSchemas;
 import io.raftkit.runtime.version.Rollout;
 import io.raftkit.session.SessionRequest;
 import io.raftkit.spi.EventLoop;
@@ -47,7 +47,7 @@ public final class VersionDeclarer {
     private static final int SNAPSHOT_RETRY_TIMEOUTS = 30;
 
     private final NodeSettings settings;
-    private final OwnShapes shapes;
+    private final LocalSchemas shapes;
     private final Declaration own;
     private final Rollout rollout;
     private final ReplicatedState state;
@@ -75,7 +75,7 @@ public final class VersionDeclarer {
     @Inject
     VersionDeclarer(
             NodeSettings settings,
-            OwnShapes shapes,
+            LocalSchemas shapes,
             Rollout rollout,
             ReplicatedState state,
             Applier applier,

@@ -12,9 +12,9 @@ import java.util.List;
  *
  * @param parts one for each state machine, the unnamed one first; none if no shape is known
  */
-public record Declaration(int version, List<PartShapes> parts) {
+public record Declaration(int version, List<MachineSchemas> parts) {
     /** A single state machine gets a name when it becomes the first of several. */
-    PartShapes part(String name, boolean isFirst) {
+    MachineSchemas part(String name, boolean isFirst) {
         if (isFirst
                 && !parts.isEmpty()
                 && (name.isEmpty() || parts.get(0).name().isEmpty())) {
@@ -23,13 +23,13 @@ public record Declaration(int version, List<PartShapes> parts) {
         return parts.stream()
                 .filter(part -> part.name().equals(name))
                 .findFirst()
-                .orElse(PartShapes.UNKNOWN);
+                .orElse(MachineSchemas.UNKNOWN);
     }
 
     void writeTo(DataOutputStream target) throws IOException {
         target.writeInt(version);
         target.writeInt(parts.size());
-        for (PartShapes part : parts) {
+        for (MachineSchemas part : parts) {
             target.writeUTF(part.name());
             for (Bytes shape : List.of(part.commands(), part.state())) {
                 target.writeInt(shape.length());
@@ -40,9 +40,9 @@ public record Declaration(int version, List<PartShapes> parts) {
 
     static Declaration readFrom(DataInputStream source) throws IOException {
         int version = source.readInt();
-        List<PartShapes> parts = new ArrayList<>();
+        List<MachineSchemas> parts = new ArrayList<>();
         for (int left = source.readInt(); left > 0; left--) {
-            parts.add(new PartShapes(source.readUTF(), shape(source), shape(source)));
+            parts.add(new MachineSchemas(source.readUTF(), shape(source), shape(source)));
         }
         return new Declaration(version, List.copyOf(parts));
     }

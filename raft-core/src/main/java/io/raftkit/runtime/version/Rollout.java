@@ -11,7 +11,7 @@ import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Risk;
 import io.raftkit.runtime.node.ActiveVersions;
-import io.raftkit.runtime.node.Hosting;
+import io.raftkit.runtime.node.HostServices;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeScope;
 import io.raftkit.runtime.node.NodeSettings;
@@ -38,7 +38,7 @@ public final class Rollout {
     private record View(Declarations all, List<Declaration> others) {}
 
     private final NodeSettings settings;
-    private final OwnShapes shapes;
+    private final LocalSchemas shapes;
     private final Declaration own;
     private final EventLoop clock;
     private final Incarnation incarnation;
@@ -60,11 +60,11 @@ public final class Rollout {
     @Inject
     Rollout(
             NodeSettings settings,
-            OwnShapes shapes,
+            LocalSchemas shapes,
             NodeLoops loops,
             RecoveredLog log,
             ConditionTracker condition,
-            Hosting hosting) {
+            HostServices hosting) {
         this.settings = settings;
         this.shapes = shapes;
         this.own = shapes.declaration();

@@ -14,10 +14,10 @@ final class BitSets {
     private BitSets() {}
 
     static Object write(BitSet bits) {
-        if (bits.isEmpty() || Writing.EARLIER_RESULT.isCurrent()) {
+        if (bits.isEmpty() || EncodingMode.EARLIER_RESULT.isCurrent()) {
             return Map.of(FIELD, bits.isEmpty());
         }
-        if (Writing.COMMAND.isCurrent()) {
+        if (EncodingMode.COMMAND.isCurrent()) {
             throw refusal();
         }
         return Map.of(FIELD, Base64.getEncoder().encodeToString(bits.toByteArray()));

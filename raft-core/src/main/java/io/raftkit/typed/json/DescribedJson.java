@@ -52,11 +52,11 @@ final class DescribedJson implements Described {
         } catch (JsonFailure e) {
             return Optional.empty(); // every shape refuses it
         }
-        Set<Change> losses = new Losses(tree, reader, schema).found();
+        Set<Change> losses = new LossyReadDetector(tree, reader, schema).found();
         if (!losses.isEmpty() && isReadable.test(value)) {
             // A mapper reads more than its schema shows, such as a single value for a list. That of the reader does
             // too.
-            Set<Change> apparent = new Losses(tree, schema, schema).found();
+            Set<Change> apparent = new LossyReadDetector(tree, schema, schema).found();
             losses.removeIf(loss -> loss.kind() != Change.Kind.IGNORED_FIELD && apparent.contains(loss));
         }
         return losses.stream().max(Comparator.comparing(Change::kind));

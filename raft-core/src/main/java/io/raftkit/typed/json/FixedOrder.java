@@ -42,7 +42,7 @@ final class FixedOrder {
 
     /** A sorted copy of a randomly ordered map or set; any other value itself. */
     static Object of(Object value) {
-        if (!RANDOMLY_ORDERED.contains(value.getClass()) || Writing.COMMAND.isCurrent()) {
+        if (!RANDOMLY_ORDERED.contains(value.getClass()) || EncodingMode.COMMAND.isCurrent()) {
             return value;
         }
         if (value instanceof Map<?, ?> map) {

@@ -83,11 +83,11 @@ final class Format<T> {
         if (value == null) {
             throw new IllegalArgumentException("a " + name + " must not be null");
         }
-        Bytes encoded = Omissions.encode(value, this::write, this::readOrNull);
+        Bytes encoded = OmittedFields.encode(value, this::write, this::readOrNull);
         if (!unreadable.isEmpty() && readOrNull(encoded) == null) {
             throw unwritable(String.join(". ", unreadable), null);
         }
-        if (!hollow.isEmpty() && !Writing.EARLIER_RESULT.isCurrent() && !comesBack(value)) {
+        if (!hollow.isEmpty() && !EncodingMode.EARLIER_RESULT.isCurrent() && !comesBack(value)) {
             throw unwritable(
                     "Jackson cannot set the fields of " + String.join(", ", hollow)
                             + ", which would come back empty. Use a record, or add setters or a @JsonCreator",
@@ -98,7 +98,7 @@ final class Format<T> {
 
     /** Refuses a new command that would lose a field. Code in {@code apply} must act alike in all releases. */
     void refuseToSendLosses(T value, Bytes encoded) {
-        if (roundTrip.mayLose(value) && Writing.COMMAND.isCurrent() && !ApplyScope.isEntered()) {
+        if (roundTrip.mayLose(value) && EncodingMode.COMMAND.isCurrent() && !ApplyScope.isEntered()) {
             roundTrip.checkSent(value, encoded, () -> read(encoded, false).value());
         }
     }
@@ -174,10 +174,10 @@ final class Format<T> {
     }
 
     /** What this format loses of a value. */
-    Losses losses(Bytes encoded, Tree.Builder builder) {
+    LossyReadDetector losses(Bytes encoded, Tree.Builder builder) {
         return withEnoughStack(encoded, () -> {
             try {
-                return new Losses(mapper.parse(encoded, builder), schema(), schema());
+                return new LossyReadDetector(mapper.parse(encoded, builder), schema(), schema());
             } catch (JsonFailure e) {
                 throw unreadable(e.getMessage(), e.getCause());
             }
@@ -252,7 +252,7 @@ final class Format<T> {
 
     private Read<T> readHere(Bytes encoded, BiPredicate<Class<?>, String> ignores) {
         try {
-            Reading reading = new Reading(this::writtenNames, ignores);
+            DecodingContext reading = new DecodingContext(this::writtenNames, ignores);
             T value = present(reading.read(mapper, type, encoded));
             return new Read<>(value, reading.version(), isStrict);
         } catch (JsonFailure e) {

@@ -171,7 +171,7 @@ final class Jackson2Module extends SimpleModule {
         public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(
                 MapperConfig<?> config, Annotated annotated) {
             return additions.isStrict()
-                    ? Reading.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated))
+                    ? DecodingContext.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated))
                     : null;
         }
 
@@ -201,7 +201,7 @@ final class Jackson2Module extends SimpleModule {
         }
     }
 
-    /** Lets {@link Omissions} decide about the fields with a version. */
+    /** Lets {@link OmittedFields} decide about the fields with a version. */
     private static final class NewFields extends BeanSerializerModifier {
         @Override
         public List<BeanPropertyWriter> changeProperties(
@@ -213,7 +213,7 @@ final class Jackson2Module extends SimpleModule {
                         : new NewFieldWriter(
                                 field,
                                 field.getFullName(),
-                                Omissions.NewField.of(
+                                OmittedFields.NewField.of(
                                         type.getBeanClass(),
                                         field.getName(),
                                         version,
@@ -224,9 +224,9 @@ final class Jackson2Module extends SimpleModule {
     }
 
     private static final class NewFieldWriter extends BeanPropertyWriter {
-        private final Omissions.NewField field;
+        private final OmittedFields.NewField field;
 
-        NewFieldWriter(BeanPropertyWriter original, PropertyName name, Omissions.NewField field) {
+        NewFieldWriter(BeanPropertyWriter original, PropertyName name, OmittedFields.NewField field) {
             super(original, name);
             this.field = field;
         }
@@ -258,7 +258,7 @@ final class Jackson2Module extends SimpleModule {
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser in, JsonDeserializer<?> reader, Object owner, String name)
                 throws IOException {
-            Reading reading = Reading.current();
+            DecodingContext reading = DecodingContext.current();
             if (reading == null) {
                 return false;
             }

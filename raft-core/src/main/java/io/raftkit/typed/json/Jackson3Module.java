@@ -164,7 +164,7 @@ final class Jackson3Module extends SimpleModule {
         public JsonIgnoreProperties.@Nullable Value findPropertyIgnoralByName(
                 MapperConfig<?> config, Annotated annotated) {
             return additions.isStrict()
-                    ? Reading.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated))
+                    ? DecodingContext.withoutIgnoreUnknown(annotations.findPropertyIgnoralByName(config, annotated))
                     : null;
         }
 
@@ -214,7 +214,7 @@ final class Jackson3Module extends SimpleModule {
         }
     }
 
-    /** Lets {@link Omissions} decide about the fields with a version. */
+    /** Lets {@link OmittedFields} decide about the fields with a version. */
     private static final class NewFields extends ValueSerializerModifier {
         @Override
         public List<BeanPropertyWriter> changeProperties(
@@ -226,7 +226,7 @@ final class Jackson3Module extends SimpleModule {
                         : new NewFieldWriter(
                                 field,
                                 field.getFullName(),
-                                Omissions.NewField.of(
+                                OmittedFields.NewField.of(
                                         type.getBeanClass(),
                                         field.getName(),
                                         version,
@@ -237,9 +237,9 @@ final class Jackson3Module extends SimpleModule {
     }
 
     private static final class NewFieldWriter extends BeanPropertyWriter {
-        private final Omissions.NewField field;
+        private final OmittedFields.NewField field;
 
-        NewFieldWriter(BeanPropertyWriter original, PropertyName name, Omissions.NewField field) {
+        NewFieldWriter(BeanPropertyWriter original, PropertyName name, OmittedFields.NewField field) {
             super(original, name);
             this.field = field;
         }
@@ -277,7 +277,7 @@ final class Jackson3Module extends SimpleModule {
         @Override
         public boolean handleUnknownProperty(
                 DeserializationContext context, JsonParser in, ValueDeserializer<?> reader, Object owner, String name) {
-            Reading reading = Reading.current();
+            DecodingContext reading = DecodingContext.current();
             if (reading == null) {
                 return false;
             }

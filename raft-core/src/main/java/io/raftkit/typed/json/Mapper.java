@@ -58,7 +58,7 @@ public abstract sealed class Mapper permits Jackson2Mapper, Jackson3Mapper {
     /** Reads a value exactly as the mapper is configured. */
     abstract @Nullable Object read(Type type, Bytes encoded) throws JsonFailure;
 
-    /** Reads a value that nothing may follow. A mapper with additions consults the current {@link Reading}. */
+    /** Reads a value that nothing may follow. A mapper with additions consults the current {@link DecodingContext}. */
     abstract @Nullable Object readWhole(Type type, Bytes encoded) throws JsonFailure;
 
     /**

@@ -26,7 +26,7 @@ final class SnapshotFields {
         }
 
         /** The fields to which it may have been renamed. One with {@code Since} is also missing while it is unset. */
-        List<String> successors(Losses snapshot, boolean includesSince) {
+        List<String> successors(LossyReadDetector snapshot, boolean includesSince) {
             return owner.parts().entrySet().stream()
                     .filter(part -> includesSince || !part.getValue().detail().equals(SchemaAnalysis.SPARSE))
                     .map(Map.Entry::getKey)
@@ -40,7 +40,7 @@ final class SnapshotFields {
     }
 
     /** A value that was read without its unknown fields, and their places. */
-    private record Partial<T>(T value, Set<String> skipped, Losses losses) {
+    private record Partial<T>(T value, Set<String> skipped, LossyReadDetector losses) {
         static <T> Partial<T> of(Format<T> format, Bytes encoded) {
             Set<String> names = new HashSet<>();
             Set<String> skipped = new TreeSet<>();
@@ -105,7 +105,7 @@ final class SnapshotFields {
             for (Unknown field : partial.losses.unknown()) {
                 List<String> successors = new ArrayList<>(field.successors(partial.losses, false));
                 if (!successors.isEmpty() && !field.isEmpty && scope.versionInForce() < scope.ownVersion()) {
-                    Losses rewritten = outline(format, format.encode(partial.value), Set.of());
+                    LossyReadDetector rewritten = outline(format, format.encode(partial.value), Set.of());
                     successors.removeIf(name -> !rewritten.hasSeen(field.owner, name));
                     if (!successors.isEmpty()) {
                         renames.add(field.rename(successors));
@@ -120,7 +120,7 @@ final class SnapshotFields {
         }
     }
 
-    private static Losses outline(Format<?> format, Bytes encoded, Set<String> unknownNames) {
+    private static LossyReadDetector outline(Format<?> format, Bytes encoded, Set<String> unknownNames) {
         Set<String> words = new HashSet<>(unknownNames);
         for (Node type : format.schema().nodes()) {
             if (type.kind() == Schema.Kind.RECORD || type.kind() == Schema.Kind.UNION) {

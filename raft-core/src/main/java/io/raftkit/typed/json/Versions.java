@@ -32,7 +32,7 @@ record Versions(int type, Map<String, Integer> constants) {
     static final Set<Class<?>> OPTIONALS =
             Set.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
 
-    /** Replaces the inclusion of a field with a version, about which {@link Omissions} decides. */
+    /** Replaces the inclusion of a field with a version, about which {@link OmittedFields} decides. */
     static final JsonInclude.Value ALWAYS = JsonInclude.Value.construct(Include.ALWAYS, Include.ALWAYS);
 
     static Versions of(Class<?> type) {
@@ -112,9 +112,9 @@ record Versions(int type, Map<String, Integer> constants) {
         return type == 0 && constants.isEmpty();
     }
 
-    /** Tells the current {@link Reading} that a value has been read. */
+    /** Tells the current {@link DecodingContext} that a value has been read. */
     <T extends @Nullable Object> T note(T value) {
-        Reading current = Reading.current();
+        DecodingContext current = DecodingContext.current();
         if (current != null) {
             current.needs(type);
             if (value instanceof Enum<?> constant) {

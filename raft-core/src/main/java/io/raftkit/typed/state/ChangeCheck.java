@@ -14,13 +14,17 @@ import org.jspecify.annotations.Nullable;
 final class ChangeCheck {
     private final JsonOutput discarded = new JsonOutput(OutputStream.nullOutputStream(), 64);
 
-    /** For {@code initial}, see {@link RecordForm}. */
+    /** For {@code initial}, see {@link RecordAdapter}. */
     @SuppressWarnings("ReferenceEquality") // equals would visit the whole state
     void check(
-            Form form, @Nullable Object value, @Nullable Object previous, @Nullable Object initial, Audience audience)
+            TypeAdapter form,
+            @Nullable Object value,
+            @Nullable Object previous,
+            @Nullable Object initial,
+            ReaderSchema audience)
             throws IOException {
         if (value == null || previous == null) {
-            RecordForm.write(form, value, initial, discarded, audience);
+            RecordAdapter.write(form, value, initial, discarded, audience);
         } else if (value != previous) {
             discarded.nesting().descend(() -> {
                 compare(form, value, previous, initial, audience);
@@ -29,9 +33,10 @@ final class ChangeCheck {
         }
     }
 
-    private void compare(Form form, Object value, Object previous, @Nullable Object initial, Audience audience)
+    private void compare(
+            TypeAdapter form, Object value, Object previous, @Nullable Object initial, ReaderSchema audience)
             throws IOException {
-        if (form instanceof RecordForm record) {
+        if (form instanceof RecordAdapter record) {
             record.forKnownFields(
                     value,
                     initial,
@@ -42,13 +47,13 @@ final class ChangeCheck {
                             record.get(previous, i),
                             record.get(initial, i),
                             audience.member(name)));
-        } else if (form instanceof MapForm map) {
+        } else if (form instanceof MapAdapter map) {
             for (MapKind.Changed entry : map.kind().changes(value, previous)) {
                 check(map.key(), entry.key(), null, null, audience.keys());
                 check(map.content(), entry.value(), entry.previous(), null, audience.content());
             }
-        } else if (form instanceof CollectionForm collection) {
-            CollectionForm.requireReadableDuplicates(value, audience);
+        } else if (form instanceof CollectionAdapter collection) {
+            CollectionAdapter.requireReadableDuplicates(value, audience);
             List<?> added = without(value, previous);
             Iterator<?> replaced = without(previous, value).iterator();
             for (Object element : added) {
@@ -59,9 +64,9 @@ final class ChangeCheck {
                         null,
                         audience.content());
             }
-        } else if (form instanceof OptionalForm optional) {
-            check(optional.content(), OptionalForm.unwrap(value), OptionalForm.unwrap(previous), null, audience);
-        } else if (form instanceof SealedForm union && union.indexOf(value) == union.indexOf(previous)) {
+        } else if (form instanceof OptionalAdapter optional) {
+            check(optional.content(), OptionalAdapter.unwrap(value), OptionalAdapter.unwrap(previous), null, audience);
+        } else if (form instanceof SealedAdapter union && union.indexOf(value) == union.indexOf(previous)) {
             int index = union.indexOf(value);
             String name = audience.require(union.labels().get(index));
             check(union.parts().get(index), value, previous, null, audience.member(name));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class ConstructorCheck {
     private ConstructorCheck() {}
 
-    static void run(RecordForm form) {
+    static void run(RecordAdapter form) {
         @Nullable Object[] stored;
         @Nullable Object[] restored;
         try {
@@ -21,7 +21,7 @@ final class ConstructorCheck {
             restored = form.values(form.create(stored));
         } catch (IllegalArgumentException | AssertionError e) {
             if (e.getCause() instanceof UnsupportedOperationException) {
-                throw Forms.refusal(
+                throw TypeAdapters.refusal(
                         form.type().getSimpleName(), "modifies a collection in its constructor. Use a copy");
             }
             return;
@@ -30,11 +30,11 @@ final class ConstructorCheck {
             form.findDefault(i, stored);
             String place = form.labels().get(i).description();
             if (!Objects.equals(stored[i], restored[i])) {
-                throw Forms.refusal(
+                throw TypeAdapters.refusal(
                         place, "is changed by each call of the constructor. Compute it in a factory method");
             }
             if (isMutable(stored[i])) {
-                throw Forms.refusal(
+                throw TypeAdapters.refusal(
                         place, "becomes a mutable copy in the constructor. Remove that: setState copies it");
             }
         }
@@ -47,21 +47,21 @@ final class ConstructorCheck {
                 && Modifier.isPublic(value.getClass().getModifiers());
     }
 
-    private static Object exampleOf(RecordForm form, int levels) {
+    private static Object exampleOf(RecordAdapter form, int levels) {
         return form.create(
                 form.parts().stream().map(part -> example(part, levels)).toArray());
     }
 
-    private static @Nullable Object example(Form form, int levels) {
-        if (form instanceof SimpleForm simple) {
+    private static @Nullable Object example(TypeAdapter form, int levels) {
+        if (form instanceof SimpleAdapter simple) {
             return simple.parser().apply(simple.example().equals("0") ? "2" : simple.example());
         }
-        if (form instanceof EnumForm choice && !choice.constants().isEmpty()) {
+        if (form instanceof EnumAdapter choice && !choice.constants().isEmpty()) {
             return choice.constants().get(0);
         }
-        if (form instanceof SealedForm) {
+        if (form instanceof SealedAdapter) {
             return example(form.parts().get(0), levels);
         }
-        return form instanceof RecordForm record && levels > 0 ? exampleOf(record, levels - 1) : form.absent();
+        return form instanceof RecordAdapter record && levels > 0 ? exampleOf(record, levels - 1) : form.absent();
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The field with {@link WholeStateBefore}. An earlier state counts as a record with only this field, so the rules for
  * added fields apply to all others.
  */
-record FormerState(RecordForm owner, int index, int version) {
+record FormerState(RecordAdapter owner, int index, int version) {
     /**
      * Precedes the record in a snapshot. A map can have the same JSON as a record, and a snapshot that was written
      * outside a node has neither a version nor a shape that tells them apart.
@@ -25,8 +25,8 @@ record FormerState(RecordForm owner, int index, int version) {
     static final char RECORD_MARK = ' ';
 
     /** Returns null if no field has the annotation. */
-    static @Nullable FormerState of(Form state) {
-        if (!(state instanceof RecordForm owner)) {
+    static @Nullable FormerState of(TypeAdapter state) {
+        if (!(state instanceof RecordAdapter owner)) {
             return null;
         }
         FormerState found = null;
@@ -38,7 +38,7 @@ record FormerState(RecordForm owner, int index, int version) {
             if (found != null
                     || mark.value() < 1
                     || !isBare(StateSchema.of(owner.parts().get(i)))) {
-                throw Forms.refusal(
+                throw TypeAdapters.refusal(
                         owner.labels().get(i).description(),
                         "cannot have @WholeStateBefore(" + mark.value() + "). Put it on one field that is not a"
                                 + " record, with a version of 1 or higher");
@@ -67,22 +67,22 @@ record FormerState(RecordForm owner, int index, int version) {
     }
 
     /** Readers of the earlier state, as readers of the record. */
-    Audience wrap(Audience bare) {
-        return new Audience() {
+    ReaderSchema wrap(ReaderSchema bare) {
+        return new ReaderSchema() {
             @Override
             public @Nullable String nameOf(Label label) {
                 return label.equals(owner.labels().get(index)) ? label.name() : null;
             }
 
             @Override
-            public Audience member(String name) {
+            public ReaderSchema member(String name) {
                 return bare;
             }
         };
     }
 
     /** Writes only this field, and fails if another one is in use. */
-    void write(Object state, Object initial, JsonOutput out, Audience wrapped) throws IOException {
+    void write(Object state, Object initial, JsonOutput out, ReaderSchema wrapped) throws IOException {
         owner.forKnownFields(state, initial, wrapped, (i, name) -> {
             Object value = owner.get(state, i);
             if (value == null) {

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 sealed interface Frozen {
     /** The elements in their own order if they have one, and otherwise sorted: hash codes differ between JVMs. */
     @SuppressWarnings("unchecked") // all values of a simple type or an enum can be compared with each other
-    static Collection<?> inOrder(Collection<?> elements, Form form) {
+    static Collection<?> inOrder(Collection<?> elements, TypeAdapter form) {
         if (elements.size() < 2 || elements.spliterator().hasCharacteristics(Spliterator.ORDERED)) {
             return elements;
         }
         List<@Nullable Object> sorted = new ArrayList<>(elements);
-        if (form instanceof TextForm text
+        if (form instanceof TextAdapter text
                 && Comparable.class.isAssignableFrom(text.type())
                 && text.type() != BigDecimal.class) {
             sorted.sort(Comparator.nullsFirst((one, other) -> ((Comparable<Object>) one).compareTo(other)));

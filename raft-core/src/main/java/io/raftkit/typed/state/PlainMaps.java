@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The maps of {@code java.util}. */
-record PlainMaps(Form key) implements MapKind {
+record PlainMaps(TypeAdapter key) implements MapKind {
     @Override
     public MapKind.Builder builder() {
         Map<@Nullable Object, @Nullable Object> entries = new LinkedHashMap<>();

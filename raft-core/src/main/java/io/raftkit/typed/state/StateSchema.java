@@ -11,62 +11,64 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Describes a {@link Form}. The order of declarations in the source does not matter. */
+/** Describes a {@link TypeAdapter}. The order of declarations in the source does not matter. */
 final class StateSchema {
     private final Schema.Builder types = new Schema.Builder();
 
     private StateSchema() {}
 
-    static Schema of(Form root) {
+    static Schema of(TypeAdapter root) {
         StateSchema schema = new StateSchema();
         schema.add(root);
         return schema.types.build();
     }
 
-    private int add(Form form) {
-        return form instanceof OptionalForm optional ? add(optional.content()) : types.add(form, () -> describe(form));
+    private int add(TypeAdapter form) {
+        return form instanceof OptionalAdapter optional
+                ? add(optional.content())
+                : types.add(form, () -> describe(form));
     }
 
-    private Node describe(Form form) {
-        if (form instanceof SimpleForm simple) {
+    private Node describe(TypeAdapter form) {
+        if (form instanceof SimpleAdapter simple) {
             return StateRules.scalar(simple.type());
         }
-        if (form instanceof CollectionForm collection) {
+        if (form instanceof CollectionAdapter collection) {
             Map<String, Part> parts = Map.of(StateRules.CONTENT, part(collection.content()));
             return collection.isSet() ? new Node(Kind.SET, "Set", "", parts) : new Node(Kind.LIST, "List", "", parts);
         }
-        if (form instanceof MapForm map) {
+        if (form instanceof MapAdapter map) {
             return new Node(
                     Kind.MAP,
                     "Map",
                     "",
                     Map.of(StateRules.CONTENT, part(map.content()), StateRules.KEY, part(map.key())));
         }
-        if (form instanceof EnumForm choice) {
+        if (form instanceof EnumAdapter choice) {
             return new Node(Kind.ENUM, choice.type().getSimpleName(), "", named(choice.labels(), form));
         }
-        if (form instanceof SealedForm union) {
+        if (form instanceof SealedAdapter union) {
             return new Node(
                     Kind.UNION,
                     union.type().getSimpleName(),
-                    StateRules.TAG_FIELD + SealedForm.TAG,
+                    StateRules.TAG_FIELD + SealedAdapter.TAG,
                     named(union.labels(), form));
         }
-        RecordForm record = (RecordForm) form;
+        RecordAdapter record = (RecordAdapter) form;
         Map<String, Part> parts = named(record.labels(), form);
         record.removed().forEach(name -> parts.putIfAbsent(name, Part.of(Role.IGNORED)));
         return new Node(Kind.RECORD, record.type().getSimpleName(), "", parts);
     }
 
-    private Part part(Form form) {
+    private Part part(TypeAdapter form) {
         return new Part(Role.PLAIN, add(form), "");
     }
 
-    private Map<String, Part> named(List<Label> labels, Form owner) {
+    private Map<String, Part> named(List<Label> labels, TypeAdapter owner) {
         Map<String, Part> parts = new HashMap<>();
         for (Label label :
                 labels.stream().sorted(Comparator.comparing(Label::name)).toList()) {
-            Part part = owner instanceof EnumForm
+            Part part = owner instanceof EnumAdapter
                     ? Part.of(Role.PLAIN)
                     : part(owner.parts().get(labels.indexOf(label)));
             parts.put(label.name(), part);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateType<S> implements DescribedState {
     private static final int BUFFER_BYTES = 32 << 10;
 
-    private final Form form;
+    private final TypeAdapter form;
     private final @Nullable FormerState former;
     private final Schema.Decoder shapes = new Schema.Decoder(Schema.JSON);
     private final Schema schema;
@@ -31,7 +31,7 @@ public final class StateType<S> implements DescribedState {
 
     /** Throws {@link IllegalArgumentException} if values of the type would not come back equal. */
     public StateType(Type type, S initial) {
-        this.form = Forms.of(type);
+        this.form = TypeAdapters.of(type);
         this.former = FormerState.of(form);
         this.schema = StateSchema.of(form);
         this.shape = schema.encode(Schema.JSON);
@@ -93,7 +93,7 @@ public final class StateType<S> implements DescribedState {
         Objects.requireNonNull(state, "a declared state must not be null");
         Nesting nesting = new Nesting();
         return (S)
-                (form instanceof RecordForm record
+                (form instanceof RecordAdapter record
                         ? record.freeze(state, previous, nesting)
                         : form.freeze(state, nesting));
     }
@@ -107,7 +107,7 @@ public final class StateType<S> implements DescribedState {
             if (former != null) {
                 target.write(FormerState.RECORD_MARK);
             }
-            RecordForm.write(form, state, initial, out, scope == null ? Audience.SELF : audience(scope));
+            RecordAdapter.write(form, state, initial, out, scope == null ? ReaderSchema.SELF : audience(scope));
         }
         out.drain();
     }
@@ -119,18 +119,18 @@ public final class StateType<S> implements DescribedState {
                 .orElse(scope.versionInForce() < conversion.version());
     }
 
-    private Audience audience(SnapshotScope scope) {
+    private ReaderSchema audience(SnapshotScope scope) {
         return former != null && isBefore(former, scope) ? former.wrap(readers(scope)) : readers(scope);
     }
 
-    private Audience readers(SnapshotScope scope) {
+    private ReaderSchema readers(SnapshotScope scope) {
         Bytes recorded = scope.recorded().getOrDefault(this, Bytes.EMPTY);
         if (recorded.equals(shape)) {
-            return Audience.SELF;
+            return ReaderSchema.SELF;
         }
         return shapes.decode(recorded)
-                .<Audience>map(inForce -> new RecordedAudience(inForce, inForce.root()))
-                .orElseGet(() -> new Audience.OfVersion(scope.versionInForce(), isEarlier(scope)));
+                .<ReaderSchema>map(inForce -> new RecordedReaderSchema(inForce, inForce.root()))
+                .orElseGet(() -> new ReaderSchema.OfVersion(scope.versionInForce(), isEarlier(scope)));
     }
 
     /** Reads a frozen state, to the end of the stream. */
@@ -140,7 +140,7 @@ public final class StateType<S> implements DescribedState {
         if (former != null && !in.isAt(FormerState.RECORD_MARK) && (scope == null || isBefore(former, scope))) {
             state = former.read(initial, in);
         } else {
-            state = form instanceof RecordForm ? RecordForm.read(form, initial, in) : form.readNullable(in);
+            state = form instanceof RecordAdapter ? RecordAdapter.read(form, initial, in) : form.readNullable(in);
         }
         if (state == null) {
             throw Mismatch.expected("a state, but found null");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkit.StateMachines;
 import io.raftkit.fixtures.Counter;
-import io.raftkit.machines.Address;
+import io.raftkit.machines.MachinePrefix;
 import io.raftkit.model.Bytes;
 import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.StateMachine.ApplyContext;
@@ -84,7 +84,7 @@ class RunChecksumsTest {
 
     @Test
     void theNameInFrontOfAnEventDoesNotCount() {
-        assertThat(of("r", Address.of("orders").on(COMMAND))).isEqualTo(of("r", COMMAND));
+        assertThat(of("r", MachinePrefix.of("orders").on(COMMAND))).isEqualTo(of("r", COMMAND));
     }
 
     @Test
@@ -92,9 +92,9 @@ class RunChecksumsTest {
         StateMachine all = StateMachines.of("first", typed())
                 .and("second", typed())
                 .and("inner", StateMachines.of("typed", typed()));
-        Bytes second = Address.of("second").on(COMMAND);
-        Bytes inner = Address.of("inner").on(COMMAND);
-        Bytes unknown = Address.of("unknown").on(COMMAND);
+        Bytes second = MachinePrefix.of("second").on(COMMAND);
+        Bytes inner = MachinePrefix.of("inner").on(COMMAND);
+        Bytes unknown = MachinePrefix.of("unknown").on(COMMAND);
 
         assertThat(of(typed(), COMMAND, "\0this"))
                 .isEqualTo(of(typed(), COMMAND, "\0that"))
@@ -110,7 +110,7 @@ class RunChecksumsTest {
     @Test
     void aResultInBytesIsNeverTakenForARefusal() {
         StateMachine all = StateMachines.of("first", new Counter()).and("second", new Counter());
-        Bytes second = Address.of("second").on(COMMAND);
+        Bytes second = MachinePrefix.of("second").on(COMMAND);
 
         assertThat(of("\0this")).isNotEqualTo(of("\0that"));
         assertThat(of(all, COMMAND, "\0this")).isEqualTo(of("\0this"));

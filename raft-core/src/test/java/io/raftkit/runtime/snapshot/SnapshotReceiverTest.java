@@ -21,12 +21,12 @@ import io.raftkit.model.RecoveredLog;
 import io.raftkit.model.Snapshot;
 import io.raftkit.model.SnapshotChunk;
 import io.raftkit.model.SnapshotMetadata;
-import io.raftkit.runtime.node.EarlyParts;
 import io.raftkit.runtime.node.GroupWatch;
 import io.raftkit.runtime.node.Inbox;
 import io.raftkit.runtime.node.NodeLoops;
 import io.raftkit.runtime.node.NodeSettings;
 import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.node.PreStartServices;
 import io.raftkit.runtime.state.ConditionTracker;
 import io.raftkit.spi.Envelope;
 import io.raftkit.spi.NodeListener;
@@ -123,7 +123,7 @@ class SnapshotReceiverTest {
                 RaftConfig.DEFAULTS,
                 new SplittableRandom(1));
         NodeLoops loops = new NodeLoops(loop, new MemoryNetwork().transport(settings.self()), settings);
-        EarlyParts parts = EarlyParts.create(settings, NodeListener.NONE, loop, GroupWatch.LONE);
+        PreStartServices parts = PreStartServices.create(settings, NodeListener.NONE, loop, GroupWatch.LONE);
         return new SnapshotReceiver(
                 new RecoveredLog.Scan(INCARNATION, LogId.ZERO).finish(),
                 store,

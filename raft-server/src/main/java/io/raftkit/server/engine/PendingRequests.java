@@ -1,6 +1,6 @@
 package io.raftkit.server.engine;
 
-import io.raftkit.runtime.request.Caller;
+import io.raftkit.runtime.request.CancellationScope;
 import io.raftkit.server.http.HttpResponse;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -60,7 +60,7 @@ final class PendingRequests {
         private final long since;
 
         /** Leaves if the client gets no response of the route. */
-        final Caller caller = new Caller();
+        final CancellationScope caller = new CancellationScope();
 
         /** Null once released, so that a route that still waits does not retain the connection. */
         private @Nullable Consumer<HttpResponse> client;

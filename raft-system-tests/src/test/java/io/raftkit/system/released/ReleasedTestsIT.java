@@ -39,6 +39,7 @@ class ReleasedTestsIT {
         List<Release> all = Release.all();
         Release last = all.get(all.size() - 1);
         Release release = new Release(System.getProperty("raftkit.release", last.version()));
+        new RenamedClasses().applyTo(release.build());
         ApiTests tests = new ApiTests(release.build());
         List<DynamicTest> runs = new ArrayList<>();
         for (String module : release.build().modules()) {

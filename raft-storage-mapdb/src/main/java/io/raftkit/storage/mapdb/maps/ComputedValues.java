@@ -30,11 +30,11 @@ class ComputedValues<V> implements Serializer<V> {
 
     @Override
     public boolean equals(V first, V second) {
-        return values.equals(first, second) || Callers.below(OWN).stream().anyMatch(ComputedValues::repeats);
+        return values.equals(first, second) || CallStack.below(OWN).stream().anyMatch(ComputedValues::repeats);
     }
 
     private static boolean repeats(StackWalker.StackFrame caller) {
-        return caller.getClassName().equals(ConcurrentMap.class.getName()) || Callers.isOfMapDb(caller, POLLS);
+        return caller.getClassName().equals(ConcurrentMap.class.getName()) || CallStack.isOfMapDb(caller, POLLS);
     }
 
     @Override

@@ -144,14 +144,14 @@ final class EmptyLeaves {
     }
 
     private TreeNode skip(TreeNode empty, Gap gap) {
-        List<StackFrame> callers = Callers.below(STORE).stream()
+        List<StackFrame> callers = CallStack.below(STORE).stream()
                 .dropWhile(frame -> frame.getMethodName().endsWith("getNode"))
                 .toList();
-        if (Callers.isOfMapDb(callers.get(0), ASCENDING)) {
+        if (CallStack.isOfMapDb(callers.get(0), ASCENDING)) {
             return tree.leafWith(gap.upTo);
         }
         boolean descends = callers.get(0).getClassName().contains("$descendingLeafIterator")
-                && callers.stream().anyMatch(frame -> Callers.isOfMapDb(frame, DESCENDING));
+                && callers.stream().anyMatch(frame -> CallStack.isOfMapDb(frame, DESCENDING));
         for (Object bound = descends ? gap.after : null; bound != null; ) {
             TreeNode before = tree.leafWith(bound);
             if (tree.size(before) > 0) {

@@ -37,7 +37,7 @@ public final class HashedKeys<K> implements Serializer<K> {
 
     public HashedKeys(Serializer<K> keys) {
         this.keys = keys instanceof HashedKeys<K> wrapped ? wrapped.keys : keys;
-        this.reader = Corrections.readable(this.keys);
+        this.reader = CorrectedSerializers.readable(this.keys);
         this.hasOwnHash = !IdentityHashes.method(this.keys.getClass(), "hashCode", Object.class, int.class)
                 .getDeclaringClass()
                 .getName()

@@ -9,7 +9,7 @@ import org.mapdb.serializer.GroupSerializer;
 
 /**
  * A {@link DB} that prepares each map or sorted set that is opened. Those of {@link StateMaps} are constructed with their
- * {@link Corrections}; those that the application opens itself get them afterwards.
+ * {@link CorrectedSerializers}; those that the application opens itself get them afterwards.
  */
 public final class StateDb extends DB {
     /** @param cachedNodes how many inner nodes of sorted maps to keep on the heap */
@@ -29,9 +29,11 @@ public final class StateDb extends DB {
     private static void prepare(BTreeMap<Object, Object> map, StateStore store) {
         GroupSerializer<Object> keys = map.getKeySerializer();
         GroupSerializer<Object> values = map.getValueSerializer();
-        GroupSerializer<Object> usedKeys =
-                map.getHasValues() ? Corrections.ofSortedKeys(keys) : Corrections.ofSortedElements(keys);
-        GroupSerializer<Object> usedValues = map.getHasValues() ? Corrections.ofSortedValues(values, store) : values;
+        GroupSerializer<Object> usedKeys = map.getHasValues()
+                ? CorrectedSerializers.ofSortedKeys(keys)
+                : CorrectedSerializers.ofSortedElements(keys);
+        GroupSerializer<Object> usedValues =
+                map.getHasValues() ? CorrectedSerializers.ofSortedValues(values, store) : values;
         if (!usedKeys.equals(keys) || !usedValues.equals(values)) {
             Internals.setSerializers(map, usedKeys, usedValues);
         }
@@ -39,7 +41,7 @@ public final class StateDb extends DB {
 
     private static void prepare(HTreeMap<?, ?> map) {
         Arrays.setAll(Internals.locks(map), segment -> new UpgradableLock());
-        Serializer<?> values = Corrections.ofHashedValues(map.getValueSerializer());
+        Serializer<?> values = CorrectedSerializers.ofHashedValues(map.getValueSerializer());
         if (!values.equals(map.getValueSerializer())) {
             Internals.setFinal(map, "valueSerializer", values);
         }

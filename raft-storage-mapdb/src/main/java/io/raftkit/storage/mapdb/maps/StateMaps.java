@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link Corrections} where they need them.
+ * Opens the maps of one {@link DB}, with {@link HashedKeys} and {@link CorrectedSerializers} where they need them.
  *
  * <p>Each commit stores how the keys of each hash map are placed, after a checksum of its position. Earlier releases
  * ignore that record, so it no longer matches once they have committed, and the maps are examined again.
@@ -104,12 +104,12 @@ public final class StateMaps {
                 throw new IllegalArgumentException("the values of the sorted map " + name + " have a delta serializer,"
                         + " which works only for keys: use the one without DELTA in its name");
             }
-            GroupSerializer<K> usedKeys = Corrections.ofSortedKeys(keys);
+            GroupSerializer<K> usedKeys = CorrectedSerializers.ofSortedKeys(keys);
             if (!usedKeys.equals(keys)
                     && keys.equals(db.nameCatalogGetClass(db.nameCatalogLoad(), name + "#keySerializer"))) {
                 forgetSerializer(name + "#keySerializer");
             }
-            GroupSerializer<V> usedValues = Corrections.ofSortedValues(values, store);
+            GroupSerializer<V> usedValues = CorrectedSerializers.ofSortedValues(values, store);
             if (!usedValues.equals(values)) {
                 forgetSerializer(name + "#valueSerializer");
             }
@@ -128,7 +128,7 @@ public final class StateMaps {
                 throw new IllegalArgumentException("the keys of the hash map " + name + " would be stored without their"
                         + " size, and could not be read: use the serializer without NOSIZE in its name");
             }
-            if (Corrections.isPlain(keys) || OF_BYTES.contains(keys)) {
+            if (CorrectedSerializers.isPlain(keys) || OF_BYTES.contains(keys)) {
                 map = openHashed(name, keys, values);
             } else {
                 HashedKeys<K> hashed = (HashedKeys<K>) hashedKeys.computeIfAbsent(name, any -> new HashedKeys<>(keys));
@@ -145,7 +145,7 @@ public final class StateMaps {
     }
 
     private <K, V> HTreeMap<K, V> openHashed(String name, Serializer<K> keys, Serializer<V> values) {
-        Serializer<V> usedValues = Corrections.ofHashedValues(values);
+        Serializer<V> usedValues = CorrectedSerializers.ofHashedValues(values);
         if (!usedValues.equals(values)) {
             forgetSerializer(name + "#valueSerializer");
         }

@@ -275,15 +275,15 @@ public final class StateStore implements StoreBinary {
 
     /** False for a map that the application has constructed on this store itself, once that is in use. */
     private static boolean isOpening() {
-        return Callers.below(Set.of(StateStore.class.getName(), NodeCache.class.getName())).stream()
-                .anyMatch(frame -> Callers.isOfMapDb(frame, Set.of("loadLeftEdges")));
+        return CallStack.below(Set.of(StateStore.class.getName(), NodeCache.class.getName())).stream()
+                .anyMatch(frame -> CallStack.isOfMapDb(frame, Set.of("loadLeftEdges")));
     }
 
     /** A map reads the left edge of its tree while it is being opened, perhaps before it has its corrections. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // R is Node
     private <R> R whileOpening(NodeSerializer nodes, DataInput2 input) throws IOException {
-        GroupSerializer<Object> keys = Corrections.ofSortedElements(Internals.keys(nodes));
-        GroupSerializer<Object> values = Corrections.ofSortedValues(Internals.values(nodes), this);
+        GroupSerializer<Object> keys = CorrectedSerializers.ofSortedElements(Internals.keys(nodes));
+        GroupSerializer<Object> values = CorrectedSerializers.ofSortedValues(Internals.values(nodes), this);
         return (R) Internals.nodeSerializer(keys, values).deserialize(input, -1);
     }
 

@@ -44,7 +44,7 @@ public final class PackedRecords implements Records {
     private long migratedId;
 
     private final long lastOldId;
-    private final @Nullable DirectRemains old;
+    private final @Nullable UnmigratedRecords old;
 
     private PackedRecords(PageSource pages, CellTree tree, long nextId, long migratedId, long lastOldId) {
         this.pages = pages;
@@ -52,7 +52,7 @@ public final class PackedRecords implements Records {
         this.nextId = nextId;
         this.migratedId = migratedId;
         this.lastOldId = lastOldId;
-        this.old = migratedId < lastOldId ? new DirectRemains(pages) : null;
+        this.old = migratedId < lastOldId ? new UnmigratedRecords(pages) : null;
     }
 
     /** No records, on pages that are not used yet. */
@@ -62,8 +62,8 @@ public final class PackedRecords implements Records {
 
     /** Takes over the {@link DirectRecords} on these pages. */
     public static PackedRecords beginMigration(PageSource pages) {
-        long lastId = DirectRemains.lastId(pages);
-        return new PackedRecords(pages, new CellTree(pages, DirectRemains.end(pages)), lastId + 1, 0, lastId);
+        long lastId = UnmigratedRecords.lastId(pages);
+        return new PackedRecords(pages, new CellTree(pages, UnmigratedRecords.end(pages)), lastId + 1, 0, lastId);
     }
 
     public static boolean areOn(PageSource pages) {

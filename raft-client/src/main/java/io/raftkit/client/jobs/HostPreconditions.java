@@ -1,0 +1,62 @@
+package io.raftkit.client.jobs;
+
+import io.raftkit.deployment.HostFacts;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.NodeId;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Checks of the hosts that an operator names. A failed check throws an {@link InvalidRequestException}. */
+public final class HostPreconditions {
+    private HostPreconditions() {}
+
+    /** Requires that the host answers, or that another host or a group names it. */
+    public static void requireKnown(Survey survey, NodeId host) {
+        if (!isKnown(survey, host)) {
+            throw new InvalidRequestException("host " + host + " is unknown; the hosts are "
+                    + Plan.names(survey.hosts().keySet())
+                    + ". Check the id, or name its own address with --client or --server");
+        }
+    }
+
+    private static boolean isKnown(Survey survey, NodeId host) {
+        return survey.hosts().containsKey(host) || survey.silent().containsKey(host);
+    }
+
+    /** A line for each lost host that is unknown. That is no error, so that a finished job can be repeated. */
+    static List<String> unknown(Survey survey, Set<NodeId> lost) {
+        return lost.stream()
+                .filter(host -> !isKnown(survey, host))
+                .map(host -> "host " + host + " is unknown: it is replaced already, or its id is wrong")
+                .toList();
+    }
+
+    /** The gaps of a survey, after the mistyped ids that may explain them; empty if it has no gaps. */
+    static String gaps(Survey survey, Set<NodeId> lost) {
+        List<String> gaps = survey.gaps(lost);
+        return gaps.isEmpty()
+                ? ""
+                : Stream.concat(unknown(survey, lost).stream(), gaps.stream()).collect(Collectors.joining("; "));
+    }
+
+    public static HostFacts answering(Survey survey, NodeId host) {
+        requireKnown(survey, host);
+        HostFacts facts = survey.hosts().get(host);
+        if (facts == null) {
+            throw new InvalidRequestException(
+                    "host " + host + " does not answer (" + survey.silent().get(host)
+                            + "): start it, name its client port with --client, or if it is dead,"
+                            + " run 'raftkit host replace " + host + "'");
+        }
+        return facts;
+    }
+
+    static void requireTarget(Survey survey, NodeId host) {
+        if (answering(survey, host).isDrained()) {
+            throw new InvalidRequestException(
+                    "host " + host + " is drained, and takes no replicas: run 'raftkit host undrain " + host + "'");
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package io.raftkit.client.jobs;
+
+import io.raftkit.deployment.ReplicaFacts;
+import io.raftkit.deployment.Step;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The clusters with one name, and the work that follows both a recovery and a restore of one of them. */
+record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGroups unfinished) {
+    static SortedMap<GroupId, SameNameClusters> in(Survey survey) {
+        SortedMap<GroupId, SameNameClusters> byName = new TreeMap<>();
+        UnderReplicatedGroups unfinished = new UnderReplicatedGroups(survey);
+        survey.groups().stream()
+                .collect(Collectors.groupingBy(SurveyedGroup::name))
+                .forEach((name, clusters) -> byName.put(name, new SameNameClusters(name, clusters, unfinished)));
+        return byName;
+    }
+
+    /** Those that have begun, and that no other supersedes. */
+    List<SurveyedGroup> current() {
+        return currentOf(all);
+    }
+
+    static List<SurveyedGroup> currentOf(List<SurveyedGroup> all) {
+        return all.stream()
+                .filter(group -> !group.cluster().equals(ClusterId.NONE) && !group.isSupersededAmong(all))
+                .toList();
+    }
+
+    /** The hosts whose replica does not run. */
+    List<NodeId> stopped() {
+        return all.stream()
+                .flatMap(group -> group.replicas().entrySet().stream())
+                .filter(replica -> replica.getValue().status() == null)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** False if it is certain that the host has lost the replica that is this voter, or the host is silent. */
+    boolean mayVote(NodeId voter, Configuration configuration) {
+        return all.stream()
+                .map(group -> group.replicas().get(voter))
+                .filter(Objects::nonNull)
+                .anyMatch(replica -> replica.status() == null || configuration.isVoter(voter, replica.incarnation()));
+    }
+
+    void awaitStart(Plan plan) {
+        plan.await(name, "its replica on " + Plan.names(stopped()) + " does not run: start it or remove it");
+    }
+
+    void blockAsAmbiguous(Plan plan) {
+        blockAsAmbiguous(name, plan);
+    }
+
+    static void blockAsAmbiguous(GroupId name, Plan plan) {
+        plan.block(
+                name,
+                "several clusters have this name, and none supersedes the others. "
+                        + SurveyedGroup.adviceForRivals("NAME"));
+    }
+
+    /** Like {@link #grow}, on hosts that the planner chooses. */
+    void regrow(SurveyedGroup group, int wanted, Planner planner, Plan plan) {
+        List<Endpoint> further = planner.complete(name, group.configuration().voters(), wanted);
+        grow(group, further, wanted, plan);
+        checkPlacement(ids(group.configuration().voters(), further), wanted, planner, plan);
+    }
+
+    /** Sets the replicas aside that the group supersedes, and adds voters. */
+    void grow(SurveyedGroup group, List<Endpoint> further, int wanted, Plan plan) {
+        NodeId leader = group.leader().orElse(null);
+        if (current().size() > 1) {
+            blockAsAmbiguous(plan);
+        } else if (leader == null || !group.isSettled()) {
+            plan.await(name, leader == null ? "it has no leader" : "its leader or members are changing");
+        } else {
+            all.stream()
+                    .filter(group::supersedes)
+                    .forEach(old -> old.replicas().keySet().forEach(host -> setAside(old, host, all, plan)));
+            for (Endpoint host : further) {
+                Step add = new Step.Add(name, group.cluster(), host);
+                Task task = Task.of(name, "add " + host.id(), leader, add);
+                plan.add(task.withTarget(host.id()));
+            }
+            if (group.configuration().voters().size() + further.size() >= wanted) {
+                unfinished.finish(name, plan);
+            }
+        }
+    }
+
+    /** Sets aside a host's replica of a cluster that another among {@code all} supersedes. */
+    static void setAside(SurveyedGroup old, NodeId host, List<SurveyedGroup> all, Plan plan) {
+        ReplicaFacts replica = Objects.requireNonNull(old.replicas().get(host));
+        String action = "set aside on " + host + " the replica of a superseded cluster, with any writes that the new"
+                + " one lacks (in its directory, as set-aside/" + old.name() + "-" + replica.incarnation() + ")";
+        plan.add(Task.of(old.name(), action, host, new Step.SetAside(old.name(), old.cluster())));
+        if (all.stream().anyMatch(successor -> successor.supersedes(old) && hasNewerEntries(replica, successor))) {
+            plan.warn(
+                    old.name(),
+                    "the superseded replica on " + host + " has newer entries, whose writes the recovered or"
+                            + " restored group lacks. To read them, see 'If a lost host returns' in docs/RECOVERY.md");
+        }
+    }
+
+    /**
+     * Whether that is certain. No host records the last common entry, but each configuration of the successor and the
+     * term of each of its leaders come after that entry.
+     */
+    private static boolean hasNewerEntries(ReplicaFacts old, SurveyedGroup successor) {
+        NodeStatus own = old.status();
+        NodeStatus leader = successor
+                .leader()
+                .map(id -> successor.replicas().get(id))
+                .map(ReplicaFacts::status)
+                .orElse(null);
+        return own != null
+                && leader != null
+                && (own.lastIndex() > leader.configurationIndex() || old.lastTerm() >= leader.term());
+    }
+
+    void checkPlacement(List<NodeId> voters, int wanted, Planner planner, Plan plan) {
+        planner.checkZones(name, voters, plan);
+        if (voters.size() < wanted) {
+            plan.block(
+                    name,
+                    "only " + voters.size() + " of " + wanted + " voters have a host: start or undrain further hosts");
+        }
+    }
+
+    static List<NodeId> ids(Collection<NodeId> present, List<Endpoint> further) {
+        return Stream.concat(present.stream().sorted(), further.stream().map(Endpoint::id))
+                .toList();
+    }
+}

@@ -1,0 +1,71 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.NodeId;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How long each member has left this leader's heartbeats unanswered. The time since the last contact would include the
+ * leader's own pauses, so this adds up only the planned waits between its heartbeats. A new leader begins at zero.
+ *
+ * <p>A voter whose disk hangs counts as silent, although it answers.
+ */
+final class FailureDetector {
+    private static final int MIN_TIMEOUTS = 2;
+
+    /** A state machine that runs on the raft loop keeps its node from answering while it restores a snapshot. */
+    private static final int FACTOR_AFTER_SNAPSHOT = 5;
+
+    /** The count begins again with each contact, and when a voter becomes a spare. */
+    private record Silence(long lastContact, boolean isOfVoter, long nanos) {}
+
+    private final Server server;
+    private final Followers followers;
+    private final Map<NodeId, Silence> silences = new TreeMap<>();
+    private long countedAt;
+
+    FailureDetector(Server server, Followers followers) {
+        this.server = server;
+        this.followers = followers;
+        this.countedAt = server.now();
+    }
+
+    /** Called before each heartbeat, with the time at which it was due. */
+    void count(long dueAt) {
+        long planned = Math.max(0, dueAt - countedAt);
+        // A quiet leader that is woken after a pause plans its heartbeat from then.
+        long waited = planned <= server.quietness.longestRest() ? planned : 0;
+        countedAt = server.now();
+        silences.keySet().removeIf(id -> followers.get(id) == null);
+        followers.forEachPeer((id, follower) -> {
+            Silence before = lasting(id);
+            boolean mayBeRestoring = follower.wasInstalling(server.electionTimeout()) && !follower.isDiskHung();
+            long counted = mayBeRestoring ? waited / FACTOR_AFTER_SNAPSHOT : waited;
+            long nanos = before == null ? 0 : before.nanos() + counted;
+            silences.put(id, new Silence(lastContact(id), server.configuration().isVoter(id), nanos));
+        });
+    }
+
+    /** Whether the member is silent, and has been so for this time, or will have been in {@code aheadNanos}. */
+    boolean reaches(NodeId id, Duration limit, long aheadNanos) {
+        Silence silence = lasting(id);
+        long needed = Math.max(limit.toNanos(), MIN_TIMEOUTS * server.electionTimeout());
+        return silence != null
+                && server.now() - silence.lastContact() >= server.electionTimeout()
+                && silence.nanos() + aheadNanos >= needed;
+    }
+
+    private long lastContact(NodeId id) {
+        return server.configuration().isVoter(id) ? followers.lastWorking(id) : followers.lastContact(id);
+    }
+
+    private @Nullable Silence lasting(NodeId id) {
+        Silence silence = silences.get(id);
+        boolean lasts = silence != null
+                && silence.lastContact() == lastContact(id)
+                && silence.isOfVoter() == server.configuration().isVoter(id);
+        return lasts ? silence : null;
+    }
+}

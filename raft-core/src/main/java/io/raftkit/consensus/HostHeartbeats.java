@@ -1,0 +1,35 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.NodeId;
+
+/**
+ * The beats that this server's host has received from other hosts. The core reads them like a clock, so that a beat
+ * takes no step of any group. {@link Input.HostChanged} reports when they stop or resume.
+ */
+public interface HostHeartbeats {
+    /** The beats of a server without a host, which therefore never falls quiet. */
+    HostHeartbeats NONE = (peer, now) -> Long.MAX_VALUE;
+
+    /** Nanoseconds from the last beat of the peer's host until {@code now}; {@link Long#MAX_VALUE} without one. */
+    long silence(NodeId peer, long now);
+
+    /** Nanoseconds for a message to the peer's host and back, as of its last beat; 0 if unknown. */
+    default long roundTrip(NodeId peer) {
+        return 0;
+    }
+
+    /** The factor for the heartbeat interval: more than 1 while messages between the hosts wait long. */
+    default int heartbeatFactor() {
+        return 1;
+    }
+
+    /** The factor for the election timeout: at least the {@link #heartbeatFactor} of this host and of the others. */
+    default int timeoutFactor() {
+        return 1;
+    }
+
+    /** Whether the disk of this server's log hangs, as the writes of other groups show. */
+    default boolean isDiskHung() {
+        return false;
+    }
+}

@@ -1,0 +1,81 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of a cluster that have called a {@link Newcomer} which lists only itself. That cluster may have grown
+ * from this server before it lost its disk. The newcomer has no other server to ask, so it listens for calls before it
+ * begins a cluster, and asks each caller for its configuration.
+ */
+final class InboundPeers {
+    private static final int MAX_CALLERS = 64;
+
+    /** Election timeouts that a caller has to answer. */
+    private static final int TIMEOUTS_PER_ANSWER = 10;
+
+    private final Server server;
+    private final long listeningNanos;
+    private final Map<NodeId, Long> calledAt = new TreeMap<>();
+
+    /** Connected hosts. They are asked too, because a replica without a leader calls only at its next election. */
+    private final Set<NodeId> hosts = new TreeSet<>();
+
+    /** Null before the first step: the transport does not listen yet while the server recovers. */
+    private @Nullable Long listensSince;
+
+    InboundPeers(Server server, Duration listening) {
+        this.server = server;
+        this.listeningNanos = listening.toNanos();
+    }
+
+    void add(NodeId caller) {
+        if (calledAt.size() < MAX_CALLERS || calledAt.containsKey(caller)) {
+            calledAt.put(caller, server.now());
+        }
+    }
+
+    void addHost(NodeId host) {
+        if (takeTime() && server.quietness.hasHost() && hosts.size() < MAX_CALLERS) {
+            hosts.add(host);
+        }
+    }
+
+    /** The hosts that have not called, while the time to listen lasts. */
+    List<NodeId> silentHosts() {
+        return isListening() ? hosts.stream().filter(this::isSilentHost).toList() : List.of();
+    }
+
+    boolean isSilentHost(NodeId peer) {
+        return hosts.contains(peer) && !calledAt.containsKey(peer);
+    }
+
+    /** The servers that have called or answered lately. */
+    List<NodeId> recent() {
+        calledAt.values().removeIf(time -> server.now() - time > TIMEOUTS_PER_ANSWER * server.electionTimeout());
+        return List.copyOf(calledAt.keySet());
+    }
+
+    /** Whether a former cluster may still call or answer. */
+    boolean areAwaited() {
+        return isListening() || !recent().isEmpty();
+    }
+
+    private boolean isListening() {
+        if (listensSince == null) {
+            listensSince = server.now();
+        }
+        return server.now() - listensSince < listeningNanos;
+    }
+
+    /** Whether this server listens at all. */
+    boolean takeTime() {
+        return listeningNanos > 0;
+    }
+}

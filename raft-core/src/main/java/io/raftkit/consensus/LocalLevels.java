@@ -1,0 +1,69 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.Proposal;
+import java.util.List;
+
+/** The levels that a server supports, and those that it lets come into force. */
+final class LocalLevels {
+    /** The first byte of {@code SessionRequest.Declare}. The core reads nothing else of such requests. */
+    private static final byte DECLARE = 8;
+
+    private final Levels supported;
+
+    /** Lacks the application version while that is withheld. */
+    private Levels declared;
+
+    private int versionLimit = Integer.MAX_VALUE;
+    private List<NodeId> awaited = List.of();
+
+    LocalLevels(Levels supported) {
+        this.supported = supported;
+        this.declared = supported;
+    }
+
+    Levels supported() {
+        return supported;
+    }
+
+    Levels declared() {
+        return limited(declared);
+    }
+
+    /** The highest levels with which a new cluster may begin. */
+    Levels ofFirstMember() {
+        return limited(supported);
+    }
+
+    private Levels limited(Levels levels) {
+        return levels.application() > versionLimit ? new Levels(levels.features(), versionLimit) : levels;
+    }
+
+    void withholdVersion() {
+        declared = new Levels(supported.features(), 0);
+    }
+
+    void limitVersion(int highest) {
+        versionLimit = highest;
+    }
+
+    void releaseVersion() {
+        declared = supported;
+    }
+
+    /** See {@link RaftCore#awaitDeclarations}. */
+    List<NodeId> awaited() {
+        return awaited;
+    }
+
+    void await(List<NodeId> members) {
+        awaited = members;
+    }
+
+    static boolean isDeclaration(Proposal proposal) {
+        return proposal.isOfSession()
+                && !proposal.command().isEmpty()
+                && proposal.command().at(0) == DECLARE;
+    }
+}

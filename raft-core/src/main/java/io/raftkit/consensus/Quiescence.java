@@ -1,0 +1,113 @@
+package io.raftkit.consensus;
+
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+
+/**
+ * The rules of quiet groups that leader and followers share (ADR 0047).
+ *
+ * <pre>
+ *   leader     entry . heartbeat . heartbeat . mark . . . . . . . . . . . . mark . . . . entry . heartbeat
+ *   follower   ack     ack         ack         quiet                        quiet        wakes   ack
+ *   hosts      beat  . beat      . beat      . beat . beat . beat . beat  . beat . beat . beat . beat
+ * </pre>
+ *
+ * <p>Between quiet replicas, a beat of the host counts as contact. Contact only delays elections and step-downs. It
+ * never commits an entry, confirms a read or extends a lease, so a wrong beat cannot affect safety.
+ */
+final class Quiescence {
+    /** Election timeouts between the marks of a quiet leader. They end every wake-up that was missed. */
+    private static final int TIMEOUTS_PER_MARK = 10;
+
+    /** A quiet follower waits at least one election timeout longer for the next mark. */
+    private static final int TIMEOUTS_UNTIL_OVERDUE = TIMEOUTS_PER_MARK + 2;
+
+    private final Server server;
+    private final HostHeartbeats beats;
+
+    Quiescence(Server server, HostHeartbeats beats) {
+        this.server = server;
+        this.beats = beats;
+    }
+
+    /** Whether the input is one that wakes a quiet replica. */
+    static boolean wakes(Input input) {
+        return !(input instanceof Input.Tick
+                || input instanceof Input.Persisted
+                || input instanceof Input.SnapshotTaken
+                || input instanceof Input.Congested);
+    }
+
+    boolean hasHost() {
+        return !beats.equals(HostHeartbeats.NONE);
+    }
+
+    /** Whether this server has a host, and all members know the messages. A lease needs heartbeats. */
+    boolean isPossible() {
+        return hasHost()
+                && server.configuration().levels().features() >= Levels.REVISED_RULES
+                && server.configuration().leaseMillis() == 0;
+    }
+
+    /** Whether this server may fall quiet: its log is committed and durable, and it has nothing to report. */
+    boolean isIdle() {
+        return isPossible()
+                && server.commitIndex() == server.log.lastIndex()
+                && !server.outbox.hasPendingWrites()
+                && !isDiskHung()
+                && !server.isBehind
+                && server.unrecordedAddress().isEmpty();
+    }
+
+    int heartbeatFactor() {
+        return beats.heartbeatFactor();
+    }
+
+    int timeoutFactor() {
+        return beats.timeoutFactor();
+    }
+
+    boolean isDiskHung() {
+        return beats.isDiskHung();
+    }
+
+    /** Whether a beat has ever come from the peer. */
+    boolean isOnHost(NodeId peer) {
+        return beats.silence(peer, server.now()) != Long.MAX_VALUE;
+    }
+
+    /** Whether the peer's host has sent a beat within the last election timeout. */
+    boolean isBeating(NodeId peer) {
+        return beats.silence(peer, server.now()) < server.electionTimeout();
+    }
+
+    /** The last contact with a quiet peer: its last message, or a later beat of its host. */
+    long lastContact(NodeId peer, long lastMessage) {
+        long silence = Math.max(0, beats.silence(peer, server.now()));
+        return server.now() - Math.min(silence, server.now() - lastMessage);
+    }
+
+    /** When a leader that has just fallen quiet sends its next mark. Random, to spread groups that began together. */
+    long firstMarkAt() {
+        return afterTimeouts(2 + server.random.nextInt(TIMEOUTS_PER_MARK - 1));
+    }
+
+    /** More nanoseconds than a quiet leader plans to wait between two marks. */
+    long longestRest() {
+        return TIMEOUTS_UNTIL_OVERDUE * server.electionTimeout();
+    }
+
+    long nextMarkAt() {
+        return afterTimeouts(TIMEOUTS_PER_MARK);
+    }
+
+    /** When a follower that is marked now stops waiting for the next mark. */
+    long markOverdueAt() {
+        return afterTimeouts(TIMEOUTS_UNTIL_OVERDUE);
+    }
+
+    /** Rounds down to a whole election timeout, so that the timers of many groups wake their thread once. */
+    private long afterTimeouts(int timeouts) {
+        return (Math.floorDiv(server.now(), server.electionTimeout()) + timeouts) * server.electionTimeout();
+    }
+}

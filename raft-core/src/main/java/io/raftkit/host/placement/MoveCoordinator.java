@@ -1,0 +1,387 @@
+package io.raftkit.host.placement;
+
+import io.raftkit.consensus.HostMessage.MoveRequest;
+import io.raftkit.consensus.HostMessage.MoveResponse;
+import io.raftkit.host.Replica;
+import io.raftkit.host.placement.PlacementMessage.Order;
+import io.raftkit.host.placement.PlacementMessage.Report;
+import io.raftkit.host.placement.PlacementMessage.State;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeHealth;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.model.Suffrage;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's side of one move. The host of every member has one, and it acts while its replica leads.
+ *
+ * <pre>
+ *   n1 n2 n3                    the target n4 creates an empty replica, see {@link Move}
+ *   n1 n2 n3, observer n4       n4 catches up; if it fails, it is removed again
+ *   n2 n3 n4                    one joint change, which the core appends only while the new majority answers
+ * </pre>
+ *
+ * <p>Each step follows from the configuration in force, and names it. So any leader can continue, and two drivers do no
+ * harm. The outcome is reported only from a configuration that a linearizable read or a commit has confirmed.
+ */
+final class MoveCoordinator {
+    private static final Logger LOG = LoggerFactory.getLogger(MoveCoordinator.class);
+
+    /** Election timeouts for which an order is remembered after its last use. */
+    private static final int KEPT_TIMEOUTS = 60;
+
+    /** Valid nowhere, so that asking for the target's progress cannot create a replica. */
+    private static final long SPENT_TICKET = -1;
+
+    private record Outcome(State state, String reason) {}
+
+    private final PlacementContext site;
+    private final NodeId target;
+    private final Set<NodeId> askers = new TreeSet<>();
+    private Order order;
+    private boolean isProvisional;
+    private boolean mayAdd;
+
+    /** Whether it acts without leading, for a leader that drives no moves. */
+    private boolean standsIn;
+
+    private boolean isDriving;
+    private boolean isChanging;
+    private boolean isConfirming;
+    private long applied;
+
+    /** The entry that the target must have applied before it votes; 0 until it is a member. */
+    private long catchUpIndex;
+
+    private long usedAt;
+    private long awaitedAt;
+    private long heardAt;
+    private long progressedAt;
+    private String obstacle = "a change of its members is not committed";
+    private @Nullable Outcome failure;
+    private @Nullable Report end;
+
+    MoveCoordinator(PlacementContext site, Order order) {
+        this.site = site;
+        this.order = order;
+        this.target = order.target().id();
+        this.usedAt = site.now();
+        this.awaitedAt = usedAt;
+    }
+
+    Order order() {
+        return order;
+    }
+
+    boolean isOver() {
+        return end != null;
+    }
+
+    /** Whether it may still make this replica a member. */
+    boolean adds(Incarnation replica) {
+        return !isOver() && mayAdd && order.target().incarnation().equals(replica);
+    }
+
+    /** Whether this observer is only a member until it gets a vote, or this move fails. */
+    boolean stages(Member observer) {
+        Member source = order.source();
+        return !isOver()
+                && isProvisional
+                && order.target().incarnation().equals(observer.incarnation())
+                && (source == null || source.suffrage() != Suffrage.OBSERVER);
+    }
+
+    void standIn(boolean value) {
+        standsIn = value;
+    }
+
+    void tick(Runnable forget) {
+        if (site.isOver(usedAt, KEPT_TIMEOUTS)) {
+            forget.run();
+            return;
+        }
+        step();
+        if (isDriving && catchUpIndex > 0) {
+            usedAt = site.now();
+            site.send(target, new MoveRequest(order.group(), order.cluster(), order.number(), SPENT_TICKET));
+        }
+        site.loop().schedule(isOver() ? site.timeouts(KEPT_TIMEOUTS) : site.heartbeat(), () -> tick(forget));
+    }
+
+    void received(NodeId from, Order repeated) {
+        usedAt = site.now();
+        askers.add(from);
+        order = order.hasReplica() ? order : repeated;
+        isProvisional |= repeated.isProvisional();
+        if (repeated.isAwaited()) {
+            awaitedAt = usedAt;
+            mayAdd |= repeated.hasReplica();
+        }
+        if (end != null) {
+            site.send(from, end);
+        }
+        step();
+    }
+
+    void received(NodeId from, MoveResponse response) {
+        if (!from.equals(target) || !isDriving || catchUpIndex == 0) {
+            return;
+        }
+        if (!response.refusal().isEmpty()) {
+            fail(State.REFUSED, Move.refusal(target, response));
+        } else if (response.incarnation().equals(order.target().incarnation())) {
+            heardAt = site.now();
+            progressedAt = applied < Math.min(catchUpIndex, response.applied()) ? heardAt : progressedAt;
+            applied = Math.max(applied, response.applied());
+        }
+        step();
+    }
+
+    void ended(Report report) {
+        end = report;
+    }
+
+    private void step() {
+        Replica replica = site.replica(order.group(), order.cluster()).orElse(null);
+        if (replica == null || isOver() || !(standsIn || replica.status().isLeader())) {
+            isDriving = false;
+            return;
+        }
+        if (!isDriving) {
+            isDriving = true;
+            heardAt = site.now();
+            progressedAt = heardAt;
+        }
+        NodeStatus status = replica.status();
+        Configuration members = status.configuration();
+        NodeHealth.Cause health = replica.node().monitor().health().cause();
+        if (health == NodeHealth.Cause.REMOVED && order.isFrom(site.id())) {
+            endAsRemovedSource(status);
+        } else if (isChanging || members.isJoint()) {
+            return;
+        } else if (outcome(members).isPresent()) {
+            confirm(replica);
+        } else if (status.isLeader() && order.isFrom(site.id()) && isFull(health) && !site.isOver(progressedAt, 2)) {
+            await(replica.node().requests().transferLeadership(null, false), index -> {});
+        } else {
+            advance(replica, status);
+        }
+    }
+
+    private static boolean isFull(NodeHealth.Cause health) {
+        return health == NodeHealth.Cause.LOG_DISK_FULL || health == NodeHealth.Cause.STATE_DISK_FULL;
+    }
+
+    /** A stand-in that was told of its committed removal cannot read any more, and may have missed the swap. */
+    private void endAsRemovedSource(NodeStatus status) {
+        boolean isBeforeSwap = isProvisional && applied < catchUpIndex;
+        boolean isReplaced = status.configuration().member(target).isPresent() && !isBeforeSwap;
+        Outcome outcome = isReplaced ? new Outcome(State.DONE, "") : noMember(site.id());
+        if (standsIn && !isChanging) {
+            site.send(
+                    site.id(),
+                    new Report(order.number(), outcome.state(), status.configurationIndex(), outcome.reason()));
+        }
+    }
+
+    /** How the move ends with these members; empty if it needs another step. */
+    private Optional<Outcome> outcome(Configuration members) {
+        if (isComplete(members)) {
+            return Optional.of(new Outcome(State.DONE, ""));
+        }
+        return objection(members).filter(any -> !mustLeave(members));
+    }
+
+    private boolean isComplete(Configuration members) {
+        Member source = order.source();
+        Member present = members.member(target).orElse(null);
+        if (present == null || source == null) {
+            return members.isVoter(target);
+        }
+        if (order.isRepair()) {
+            boolean needsNoVote = !source.isVoter() || freePlaces(members) == 0; // a spare has taken its place
+            return isAdded(members) && (present.isVoter() || (needsNoVote && hasCaughtUp()));
+        }
+        return !members.concerns(source.id())
+                && (present.suffrage() != Suffrage.OBSERVER || source.suffrage() == Suffrage.OBSERVER);
+    }
+
+    private Optional<Outcome> objection(Configuration members) {
+        Member source = order.source();
+        if (source == null || (order.isRepair() && isAdded(members))) {
+            return Optional.ofNullable(failure);
+        }
+        if (members.member(source.id())
+                .filter(now -> source.isOf(now.incarnation()))
+                .isEmpty()) {
+            return Optional.of(
+                    members.concerns(source.id())
+                            ? new Outcome(State.ABANDONED, "the replica of " + source.id() + " was replaced meanwhile")
+                            : noMember(source.id()));
+        }
+        if (!order.isRepair() && members.concerns(target) && !isObserver(members) && !promotesSpare(members, source)) {
+            return Optional.of(new Outcome(State.INVALID, target + " is a member already"));
+        }
+        return Optional.ofNullable(failure);
+    }
+
+    private static Outcome noMember(NodeId source) {
+        return new Outcome(State.INVALID, source + " is no member of it. Use remove(..) instead");
+    }
+
+    private boolean isAdded(Configuration members) {
+        return order.hasReplica() && members.names(target, order.target().incarnation());
+    }
+
+    private boolean isObserver(Configuration members) {
+        return members.member(target)
+                .filter(member -> member.suffrage() == Suffrage.OBSERVER)
+                .isPresent();
+    }
+
+    private boolean promotesSpare(Configuration members, Member source) {
+        return members.isVoter(source.id()) && !members.isVoter(target) && freePlaces(members) <= 0;
+    }
+
+    private int freePlaces(Configuration members) {
+        return site.replica(order.group(), order.cluster())
+                .map(replica -> replica.node().monitor().freePlaces(members))
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    private boolean mustLeave(Configuration members) {
+        return isProvisional && isAdded(members) && isObserver(members);
+    }
+
+    private boolean hasCaughtUp() {
+        return catchUpIndex > 0 && applied >= catchUpIndex;
+    }
+
+    private void advance(Replica replica, NodeStatus status) {
+        Configuration members = status.configuration();
+        if (objection(members).isPresent()) {
+            change(replica, status, members.without(target));
+            return;
+        }
+        report(new Report(order.number(), members.concerns(target) ? State.INSIDE : State.OUTSIDE, 0, ""));
+        if (!isAdded(members)) {
+            add(replica, status);
+        } else if (catchUpIndex == 0) {
+            catchUpIndex = Math.max(status.commitIndex(), status.configurationIndex());
+            heardAt = site.now();
+        } else if (site.isOver(heardAt, Move.MAX_SILENT_TIMEOUTS)) {
+            fail(State.SILENT, Move.NO_ANSWER);
+        } else if (hasCaughtUp()) {
+            changeInTime(replica, status, swapped(members));
+        } else if (site.now() - progressedAt >= Move.MAX_TIME_WITHOUT_APPLYING.toNanos()) {
+            String reason = target + " stays at entry " + applied + " of " + catchUpIndex + ", and goes on catching up";
+            report(new Report(order.number(), State.SLOW, 0, reason));
+        }
+    }
+
+    /** A lost voter becomes a learner, which gets its vote back even if this move is abandoned. */
+    private void add(Replica replica, NodeStatus status) {
+        Configuration members = status.configuration();
+        catchUpIndex = 0;
+        if (site.isOver(awaitedAt, Move.MAX_SILENT_TIMEOUTS)) {
+            fail(State.ABANDONED, "the host that has begun the move does not answer");
+        } else if (mayAdd) {
+            Member added = members.member(target)
+                    .map(lost -> order.target()
+                            .withPriority(lost.priority())
+                            .with(lost.isVoter() ? Suffrage.LEARNER : lost.suffrage()))
+                    .orElse(order.target());
+            changeInTime(replica, status, members.with(added));
+        } else {
+            progressedAt = site.now();
+        }
+    }
+
+    private Configuration swapped(Configuration members) {
+        Member successor = members.member(target).orElseThrow();
+        Member source = order.source();
+        if (source == null || order.isRepair()) {
+            return members.with(successor.with(Suffrage.VOTER));
+        }
+        Member leaving = members.member(source.id()).orElseThrow();
+        return members.with(successor.with(leaving.suffrage()).withPriority(leaving.priority()))
+                .without(source.id());
+    }
+
+    private void changeInTime(Replica replica, NodeStatus status, Configuration next) {
+        if (next.objection().isPresent()) {
+            fail(State.INVALID, next.objection().orElseThrow());
+        } else if (site.isOver(progressedAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
+            fail(State.ABANDONED, obstacle);
+        } else {
+            change(replica, status, next);
+        }
+    }
+
+    /** A change that fails is requested again with the next step, if the configuration still needs it. */
+    private void change(Replica replica, NodeStatus status, Configuration next) {
+        await(replica.node().requests().changeMembership(next, status.configurationIndex(), standsIn), index -> {
+            progressedAt = site.now();
+            isProvisional |= !status.configuration().concerns(target);
+            if (isComplete(next)) {
+                finish(new Outcome(State.DONE, ""), index);
+            }
+            step();
+        });
+    }
+
+    private void await(CompletableFuture<Long> request, LongConsumer onSuccess) {
+        isChanging = true;
+        var unused = request.whenComplete((index, thrown) -> site.loop().execute(() -> {
+            isChanging = false;
+            Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
+            if (cause == null) {
+                onSuccess.accept(index);
+            } else {
+                obstacle = String.valueOf(cause.getMessage());
+            }
+        }));
+    }
+
+    private void fail(State state, String reason) {
+        failure = failure == null ? new Outcome(state, reason) : failure;
+    }
+
+    private void confirm(Replica replica) {
+        if (!isConfirming) {
+            isConfirming = true;
+            site.readMembers(replica, confirmed -> {
+                isConfirming = false;
+                confirmed
+                        .filter(any -> !isChanging)
+                        .ifPresent(status -> outcome(status.configuration())
+                                .ifPresent(outcome -> finish(outcome, status.configurationIndex())));
+            });
+        }
+    }
+
+    private void finish(Outcome outcome, long index) {
+        if (outcome.state() != State.DONE) {
+            LOG.info("{} ends a move: {}", site.settings(), order.failure(outcome.reason()));
+        }
+        end = new Report(order.number(), outcome.state(), index, outcome.reason());
+        askers.add(target);
+        order.members().forEach(member -> askers.add(member.id()));
+        report(end);
+    }
+
+    private void report(Report report) {
+        askers.forEach(host -> site.send(host, report));
+    }
+}

@@ -1,0 +1,154 @@
+package io.raftkit.host.placement;
+
+import io.raftkit.consensus.HostMessage;
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.host.HostSettings;
+import io.raftkit.host.Replica;
+import io.raftkit.host.Replicas;
+import io.raftkit.host.wire.SharedTransport;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.Levels;
+import io.raftkit.model.NodeId;
+import io.raftkit.model.NodeStatus;
+import io.raftkit.runtime.request.IndexedAnswer;
+import io.raftkit.spi.EventLoop;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * The host, as the parts of this package use it.
+ *
+ * @param loop runs all of them
+ * @param random used on that loop only
+ * @param self receives the messages of this host to itself
+ */
+record PlacementContext(
+        HostSettings settings,
+        Replicas replicas,
+        EventLoop loop,
+        RandomGenerator random,
+        SharedTransport.Listener self) {
+    NodeId id() {
+        return settings.id();
+    }
+
+    SharedTransport transport() {
+        return replicas.shared().transport();
+    }
+
+    /** So many election timeouts, in nanoseconds. */
+    long timeouts(int count) {
+        return count * settings.config().electionTimeout().toNanos();
+    }
+
+    /** A positive number that an earlier run of this host has not used. */
+    long nonce() {
+        return random.nextLong(1, Long.MAX_VALUE);
+    }
+
+    long heartbeat() {
+        return settings.config().heartbeatInterval().toNanos();
+    }
+
+    long now() {
+        return loop.nanoTime();
+    }
+
+    boolean isOver(long since, int timeouts) {
+        return now() - since >= timeouts(timeouts);
+    }
+
+    void send(NodeId to, HostMessage message) {
+        if (to.equals(id())) {
+            self.received(to, message);
+        } else {
+            transport().send(to, message);
+        }
+    }
+
+    void send(NodeId to, PlacementMessage note) {
+        send(to, new HostMessage.Placing(PlacementCodec.encode(note)));
+    }
+
+    /** Sends to the leader and the members that a replica knows, and to further hosts. */
+    void sendToGroup(NodeStatus view, List<Endpoint> further, PlacementMessage note) {
+        Stream<NodeId> hosts = Stream.concat(view.configuration().endpoints().stream(), further.stream())
+                .map(Endpoint::id);
+        Stream.concat(hosts, Stream.ofNullable(view.leader())).distinct().forEach(host -> send(host, note));
+    }
+
+    /** Lets this host send to these, until the returned task has run. */
+    Runnable reach(List<Endpoint> hosts) {
+        List<Runnable> tasks = hosts.stream().map(transport()::reach).toList();
+        return () -> tasks.forEach(Runnable::run);
+    }
+
+    /** Whether the leader may ignore notes, as a lone node or a host before 0.4.0 does. */
+    boolean mayHaveOldLeader(NodeStatus view) {
+        NodeId leader = view.leader();
+        return leader != null
+                && !view.isLeader()
+                && (!transport().isHost(leader) || view.configuration().levels().features() < Levels.SHAPES);
+    }
+
+    Replica running(GroupId group) {
+        return replicas.running(group)
+                .orElseThrow(() -> new InvalidRequestException(
+                        replicas.isStored(group)
+                                ? "group " + group + " does not run on " + settings + ": start it or remove it"
+                                : settings + " has no replica of group " + group));
+    }
+
+    Optional<Replica> replica(GroupId group, ClusterId cluster) {
+        return replicas.running(group)
+                .filter(replica -> replica.status().configuration().clusterId().equals(cluster));
+    }
+
+    /**
+     * Passes a status to the loop whose configuration is committed, and has all changes that were committed before this
+     * call. Passes none if no majority confirms the leader, or a change is under way.
+     */
+    void readMembers(Replica replica, Consumer<Optional<NodeStatus>> then) {
+        var unused = IndexedAnswer.withIndex(replica.node().requests().readIndex())
+                .whenComplete((read, failure) -> loop.execute(() -> then.accept(Optional.of(replica.status())
+                        .filter(status -> failure == null
+                                && !status.configuration().isJoint()
+                                && status.commitIndex() >= Math.max(read.index(), status.configurationIndex())))));
+    }
+
+    /** Deletes a replica that the configuration of entry {@code removedBy} lacks, unless a later one has it again. */
+    void delete(Replica replica, long removedBy, CompletableFuture<Void> result) {
+        runApart(
+                result,
+                () -> replicas.remove(replica, () -> {
+                    NodeStatus status = replica.status();
+                    if (status.configurationIndex() > removedBy
+                            && status.configuration().isOf(id(), replica.node().incarnation())) {
+                        throw new InvalidRequestException(
+                                keeps(replica.group(), "it is a member again. Start it if it does not run"));
+                    }
+                }));
+    }
+
+    String keeps(GroupId group, String reason) {
+        return settings + " keeps its replica of group " + group + ": " + reason;
+    }
+
+    /** Runs work that may block, and completes the result on the loop. */
+    void runApart(CompletableFuture<Void> result, Runnable work) {
+        loop.executeApart(() -> {
+            try {
+                work.run();
+                loop.execute(() -> result.complete(null));
+            } catch (RuntimeException e) {
+                loop.execute(() -> result.completeExceptionally(e));
+            }
+        });
+    }
+}

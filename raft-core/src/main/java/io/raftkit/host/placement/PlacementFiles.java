@@ -1,0 +1,174 @@
+package io.raftkit.host.placement;
+
+import io.raftkit.deployment.Step;
+import io.raftkit.error.StorageException;
+import io.raftkit.host.placement.PlacementMessage.Order;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.GroupId;
+import io.raftkit.spi.DurableFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files that outlast a restart: {@code drained}, {@code growing/NAME.voters}, and {@code moves/NAME.order} for
+ * {@link ProvisionalReplicas}. They change one at a time, apart from the loop. A host without a directory has none.
+ */
+final class PlacementFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(PlacementFiles.class);
+    private static final String DRAINED = "drained";
+    private static final String MOVES = "moves";
+    private static final String SUFFIX = ".order";
+    private static final String GROWING = "growing";
+    private static final String GROWING_SUFFIX = ".voters";
+
+    private interface Change {
+        void apply(Path file) throws IOException;
+    }
+
+    private final PlacementContext site;
+    private final @Nullable Path root;
+    private final Map<GroupId, Step.MarkGrowing> growing = new ConcurrentSkipListMap<>();
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private volatile boolean isDrained;
+
+    PlacementFiles(PlacementContext site, @Nullable Path root) {
+        this.site = site;
+        this.root = root;
+    }
+
+    /** Reads the files while the host starts, and returns the orders. */
+    List<Order> read() {
+        List<Order> orders = new ArrayList<>();
+        isDrained = root != null && Files.exists(root.resolve(DRAINED));
+        readEach(MOVES, SUFFIX, content -> {
+            if (PlacementCodec.decode(content).orElse(null) instanceof Order order) {
+                orders.add(order);
+            }
+        });
+        readEach(GROWING, GROWING_SUFFIX, content -> remember(decode(content)));
+        return orders;
+    }
+
+    private void readEach(String directory, String suffix, Consumer<Bytes> reader) {
+        if (root == null || !Files.isDirectory(root.resolve(directory))) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(root.resolve(directory))) {
+            for (Path file : files.filter(each -> each.toString().endsWith(suffix))
+                    .sorted()
+                    .toList()) {
+                try {
+                    reader.accept(Bytes.wrap(Files.readAllBytes(file)));
+                } catch (IllegalArgumentException e) {
+                    LOG.warn("{} ignores the damaged file {}: {}", site.settings(), file, e.getMessage());
+                }
+            }
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("{} cannot read its unfinished work in {}: {}", site.settings(), directory, e.toString());
+        }
+    }
+
+    private static Step.MarkGrowing decode(Bytes content) {
+        List<String> lines = content.toUtf8().lines().toList();
+        if (lines.size() < 3) {
+            throw new IllegalArgumentException("it is too short");
+        }
+        return new Step.MarkGrowing(
+                GroupId.of(lines.get(0)), new ClusterId(UUID.fromString(lines.get(1))), Integer.parseInt(lines.get(2)));
+    }
+
+    /** From any thread. */
+    List<Step.MarkGrowing> growing() {
+        return List.copyOf(growing.values());
+    }
+
+    /** Takes effect when it is durable. */
+    CompletableFuture<Void> set(Step.MarkGrowing mark) {
+        if (root == null) {
+            remember(mark);
+        }
+        return change(GROWING, directory -> {
+            Path file = directory.resolve(mark.group() + GROWING_SUFFIX);
+            DurableFiles.createDirectories(directory);
+            if (mark.voters() > 0) {
+                DurableFiles.write(
+                        file, Bytes.utf8(mark.group() + "\n" + mark.parent().value() + "\n" + mark.voters() + "\n"));
+            } else {
+                DurableFiles.delete(file);
+            }
+            remember(mark);
+        });
+    }
+
+    private void remember(Step.MarkGrowing mark) {
+        if (mark.voters() > 0) {
+            growing.put(mark.group(), mark);
+        } else {
+            growing.remove(mark.group());
+        }
+    }
+
+    /** From any thread. */
+    boolean isDrained() {
+        return isDrained;
+    }
+
+    /** Takes effect when it is durable. The file is empty, so that most full disks take it. */
+    CompletableFuture<Void> setDrained(boolean value) {
+        if (root == null) {
+            isDrained = value;
+        }
+        return change(DRAINED, file -> {
+            if (value) {
+                DurableFiles.write(file, Bytes.EMPTY);
+            } else {
+                DurableFiles.delete(file);
+            }
+            isDrained = value;
+        });
+    }
+
+    CompletableFuture<Void> keep(Order order) {
+        return change(MOVES, directory -> {
+            DurableFiles.createDirectories(directory);
+            DurableFiles.write(directory.resolve(order.group() + SUFFIX), PlacementCodec.encode(order));
+        });
+    }
+
+    void forget(GroupId group) {
+        var unused = change(MOVES, directory -> DurableFiles.delete(directory.resolve(group + SUFFIX)));
+    }
+
+    private CompletableFuture<Void> change(String name, Change change) {
+        if (root == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Path file = root.resolve(name);
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        var unused = last.whenComplete((nothing, failure) -> site.runApart(result, () -> {
+            try {
+                change.apply(file);
+            } catch (IOException e) {
+                String text = site.settings() + " cannot change " + file + ": " + e;
+                LOG.warn("{}", text);
+                throw new StorageException(text, e);
+            }
+        }));
+        last = result;
+        return result;
+    }
+}

@@ -1,0 +1,97 @@
+package io.raftkit.host.placement;
+
+import io.raftkit.model.ClusterId;
+import io.raftkit.model.Endpoint;
+import io.raftkit.model.GroupId;
+import io.raftkit.model.Incarnation;
+import io.raftkit.model.Member;
+import io.raftkit.model.NodeId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The content of a {@code HostMessage.Placing}. Senders repeat theirs, so each may be lost, late or duplicated. */
+sealed interface PlacementMessage {
+    /** Identifies the move or the question. */
+    long number();
+
+    /**
+     * Asks the leader's host to put a target in the place of a source.
+     *
+     * @param number negative if a drained target takes the replica too
+     * @param source null if the target is one more voter
+     * @param target an observer, whose incarnation is unknown until it has a replica
+     * @param members where the target asks for the outcome
+     * @param isProvisional whether the target exists only for this move, and leaves if that fails
+     * @param isAwaited whether the sender has begun the move and waits for it; only then is the target added
+     */
+    record Order(
+            long number,
+            GroupId group,
+            ClusterId cluster,
+            @Nullable Member source,
+            Member target,
+            List<Endpoint> members,
+            boolean isProvisional,
+            boolean isAwaited)
+            implements PlacementMessage {
+        Order with(Incarnation ofTarget, boolean provisional, boolean awaited) {
+            return new Order(number, group, cluster, source, target.with(ofTarget), members, provisional, awaited);
+        }
+
+        Order withNumber(long other) {
+            return new Order(other, group, cluster, source, target, members, isProvisional, isAwaited);
+        }
+
+        boolean hasReplica() {
+            return !target.incarnation().equals(Incarnation.UNKNOWN);
+        }
+
+        boolean isFrom(NodeId host) {
+            return source != null && source.id().equals(host);
+        }
+
+        /** Whether an empty replica takes the place of a lost one on the same host. */
+        boolean isRepair() {
+            return isFrom(target.id());
+        }
+
+        /** The text of a failure. */
+        String failure(String reason) {
+            String what = source == null ? " was not added to " : " has not moved from " + source.id() + " to ";
+            return "group " + group + what + target.endpoint() + ": " + reason;
+        }
+    }
+
+    /** Asks whether the sender's replica is no member: {@link State#DONE} confirms that. */
+    record Question(long number, GroupId group, ClusterId cluster, Incarnation incarnation, boolean isEmpty)
+            implements PlacementMessage {}
+
+    /**
+     * Answers an order or a question.
+     *
+     * @param index the entry of the configuration that the answer is based on
+     */
+    record Report(long number, State state, long index, String reason) implements PlacementMessage {}
+
+    /** The names are part of the wire format. */
+    enum State {
+        /** Under way, and the target is no member. */
+        OUTSIDE,
+        /** Under way, and the target is a member. */
+        INSIDE,
+        /** Under way, but the caller should not wait any longer. */
+        SLOW,
+        DONE,
+        /** The request does not fit the members. */
+        INVALID,
+        /** The target does not take the replica. */
+        REFUSED,
+        /** The target does not answer. */
+        SILENT,
+        ABANDONED;
+
+        boolean isFinal() {
+            return this != OUTSIDE && this != INSIDE && this != SLOW;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.raftkit.host.watch;
+
+import io.raftkit.model.NodeId;
+import io.raftkit.model.RaftConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lengthens the heartbeat intervals and election timeouts of a host's groups while their messages wait long.
+ *
+ * <p>Groups that are awake send at a fixed rate. If that is more than the hosts can handle, answers come too late: no
+ * group falls quiet, leaders step down, elections overtake each other, and the load never falls. So the timers grow
+ * with the delay of the beats, which wait in the same queues, until the hosts keep up. Timers affect only liveness.
+ *
+ * <p>Updated on the raft loop; the factors are read on any thread.
+ */
+final class TimeoutScaler {
+    private static final Logger LOG = LoggerFactory.getLogger(TimeoutScaler.class);
+
+    static final int MAX_FACTOR = 64;
+
+    /** An election timeout is longer than so many round trips. */
+    private static final int ROUND_TRIPS_PER_TIMEOUT = 4;
+
+    /** So many groups are not the cause of a delay. Their host keeps its timers, and so reports faults in time. */
+    private static final int FEW_GROUPS = 20;
+
+    /** On a host with more, each so many groups allow the factor one step more. */
+    private static final int GROUPS_PER_STEP = 2;
+
+    /** The most growth in one round, so that a single pause of the process has little effect. */
+    private static final int MAX_GROWTH = 4;
+
+    /** The factor falls by this part in each lengthened interval: a timeout must outlast heartbeats that are due. */
+    private static final int DECAY_DIVISOR = 4;
+
+    /** The log names an overload from this factor on. */
+    private static final int LOGGED_FACTOR = 5;
+
+    private final NodeId self;
+    private final long interval;
+    private final long normalDelay;
+    private volatile int heartbeatFactor = 1;
+    private volatile int timeoutFactor = 1;
+    private long changedAt;
+    private boolean isLogged;
+
+    TimeoutScaler(NodeId self, RaftConfig config) {
+        this.self = self;
+        this.interval = config.heartbeatInterval().toNanos();
+        this.normalDelay = Math.max(1, config.electionTimeout().toNanos() / ROUND_TRIPS_PER_TIMEOUT);
+    }
+
+    int heartbeatFactor() {
+        return heartbeatFactor;
+    }
+
+    int timeoutFactor() {
+        return timeoutFactor;
+    }
+
+    /**
+     * Adapts the factors, once in each round of beats.
+     *
+     * @param delay the longest round trip to another host, or the wait of this round if that is longer
+     * @param ofOthers the largest heartbeat factor of the other hosts
+     */
+    void update(long now, long delay, int ofOthers, int groups) {
+        int steps = groups <= FEW_GROUPS ? 0 : groups / GROUPS_PER_STEP;
+        int wanted = (int) Math.min(MAX_FACTOR, 1 + Math.min(delay / normalDelay, steps));
+        int factor = heartbeatFactor;
+        if (wanted >= factor) {
+            factor = Math.min(wanted, MAX_GROWTH * factor);
+            changedAt = now;
+        } else if (now - changedAt >= factor * interval) {
+            factor = Math.max(wanted, factor - Math.max(1, factor / DECAY_DIVISOR));
+            changedAt = now;
+        }
+        timeoutFactor = Math.max(factor, Math.min(ofOthers, MAX_FACTOR));
+        heartbeatFactor = factor;
+        if (factor >= LOGGED_FACTOR && !isLogged) {
+            isLogged = true;
+            LOG.warn(
+                    "host {} or another one is overloaded: messages wait {} ms. Its {} groups send heartbeats and hold"
+                            + " elections more slowly until that ends",
+                    self,
+                    delay / 1_000_000,
+                    groups);
+        } else if (factor == 1 && isLogged) {
+            isLogged = false;
+            LOG.info("the groups of host {} have their configured timeouts again", self);
+        }
+    }
+}

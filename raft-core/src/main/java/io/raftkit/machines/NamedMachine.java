@@ -1,0 +1,174 @@
+package io.raftkit.machines;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.model.Risk;
+import io.raftkit.model.TimedCommand;
+import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import io.raftkit.spi.StateMachine.Capture;
+import io.raftkit.spi.TimerSource;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One of several {@code StateMachines}. A snapshot may lack any but the first, which must then be empty again. A state
+ * machine has no method for that, so its initial state is captured before its first change.
+ */
+public final class NamedMachine implements RiskSource {
+    private static final Logger LOG = LoggerFactory.getLogger(NamedMachine.class);
+    private static final int MAX_INITIAL_BYTES = 1 << 20;
+
+    private final MachinePrefix address;
+    private final StateMachine machine;
+    private final int since;
+    private final boolean isFirst;
+
+    private boolean isChanged;
+    private volatile List<Risk> risks = List.of();
+
+    /** The state before the first change; null until then, or if it could not be captured. In no scope. */
+    private @Nullable Bytes initial;
+
+    private NamedMachine(MachinePrefix address, StateMachine machine, int since, boolean isFirst) {
+        this.address = address;
+        this.machine = machine;
+        this.since = since;
+        this.isFirst = isFirst;
+    }
+
+    public static NamedMachine first(MachinePrefix address, StateMachine machine) {
+        return new NamedMachine(address, machine, 0, true);
+    }
+
+    /** A further state machine, which is in force from the application version {@code since} on. */
+    public static NamedMachine further(MachinePrefix address, StateMachine machine, int since) {
+        return new NamedMachine(address, machine, since, false);
+    }
+
+    public MachinePrefix address() {
+        return address;
+    }
+
+    /** The application version that introduces the state machine. */
+    public int since() {
+        return since;
+    }
+
+    public boolean isFirst() {
+        return isFirst;
+    }
+
+    /** The state machine, for calls that do not change it. */
+    public StateMachine machine() {
+        return machine;
+    }
+
+    /** The state machine, for a call that may change it. */
+    public StateMachine toChange() {
+        if (!isChanged && !isFirst && initial == null) {
+            SnapshotScope.outside(() -> {
+                initial = captureInitial();
+                return machine;
+            });
+        }
+        isChanged = true;
+        return machine;
+    }
+
+    /** Whether all members had the state machine when an entry was proposed. */
+    public boolean isInForce(ApplyContext context) {
+        return context.applicationVersion() >= since;
+    }
+
+    /** The context of an entry for this state machine, which puts the address on its events. */
+    public ApplyContext contextOf(ApplyContext context) {
+        return context.withPublisher(
+                event -> context.publish(isFirst ? Events.ofFirst(address, event) : address.on(event)));
+    }
+
+    /** Puts the address on the commands of timers. The first needs none, so members without names can apply them. */
+    public TimerSource<Bytes> addressed(TimerSource<Bytes> timers) {
+        UnaryOperator<Bytes> addressing =
+                command -> isFirst && MachinePrefix.in(command) == null ? command : address.on(command);
+        return new TimerSource<>() {
+            @Override
+            public Optional<TimedCommand<Bytes>> nextTimer() {
+                return timers.nextTimer().map(timer -> timer.map(addressing));
+            }
+        };
+    }
+
+    /**
+     * Empties a state machine that is not in force yet. Below {@link Levels#REVISED_RULES} it is told of ended
+     * sessions, and each server replays another number of those entries, depending on its snapshot.
+     */
+    public void resetUnlessInForce(int applicationVersion) {
+        if (isChanged && initial != null && applicationVersion < since) {
+            try {
+                reset();
+            } catch (IOException e) {
+                throw new UncheckedIOException(
+                        "the state machine " + address.name() + " cannot restore its initial state", e);
+            }
+        }
+    }
+
+    /** Returns the state machine to its initial state. */
+    public void reset() throws IOException {
+        if (isChanged && initial != null) {
+            InputStream state = initial.asInputStream();
+            SnapshotScope.outside(() -> {
+                machine.restore(state);
+                return machine;
+            });
+            isChanged = false;
+        } else if (isChanged) {
+            String problem = "the snapshot lacks the state machine " + address.name()
+                    + ", which keeps its present state on this server: restart the server to empty it";
+            LOG.warn("{}", problem);
+            risks = List.of(new Risk(Risk.Kind.STATE_IN_DOUBT, problem));
+        }
+    }
+
+    private @Nullable Bytes captureInitial() {
+        ByteArrayOutputStream state = new ByteArrayOutputStream();
+        try (Capture capture = machine.capture()) {
+            capture.writeTo(new OutputStream() {
+                @Override
+                public void write(int value) throws IOException {
+                    write(new byte[] {(byte) value}, 0, 1);
+                }
+
+                @Override
+                public void write(byte[] source, int offset, int count) throws IOException {
+                    if (count > MAX_INITIAL_BYTES - state.size()) {
+                        throw new IOException("it has more than " + MAX_INITIAL_BYTES + " bytes");
+                    }
+                    state.write(source, offset, count);
+                }
+            });
+            return Bytes.wrap(state.toByteArray());
+        } catch (IOException | RuntimeException e) {
+            // Alone, a state machine also goes on if a capture fails.
+            LOG.info("the initial state of the state machine {} is not kept: {}", address.name(), e.toString());
+            return null;
+        }
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks;
+    }
+}

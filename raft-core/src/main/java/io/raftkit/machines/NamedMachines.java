@@ -1,0 +1,84 @@
+package io.raftkit.machines;
+
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.StateMachine;
+import java.util.AbstractList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The state machines that {@code StateMachines} wraps. A node finds this list among the layers of its application. */
+public final class NamedMachines extends AbstractList<StateMachine> implements RiskSource {
+    private final StateMachine owner;
+    private final List<NamedMachine> parts;
+    private final Runnable share;
+    private final AbsentMachines absent;
+
+    public NamedMachines(StateMachine owner, Collection<NamedMachine> parts, Runnable share, AbsentMachines absent) {
+        this.owner = owner;
+        this.parts = List.copyOf(parts);
+        this.share = share;
+        this.absent = absent;
+    }
+
+    /** Lets later captures contain all parts, and returns the application version in which all are in force. */
+    public int captureAll() {
+        share.run();
+        return parts.stream().mapToInt(NamedMachine::since).max().orElse(0);
+    }
+
+    /** False for a wrapper that only returns the list of the {@code StateMachines} inside it. */
+    boolean belongTo(StateMachine machine) {
+        return owner.equals(machine);
+    }
+
+    List<NamedMachine> parts() {
+        return parts;
+    }
+
+    @Override
+    public StateMachine get(int index) {
+        return parts.get(index).machine();
+    }
+
+    @Override
+    public int size() {
+        return parts.size();
+    }
+
+    /** The first comes first. */
+    public Map<String, StateMachine> byName() {
+        Map<String, StateMachine> named = new LinkedHashMap<>();
+        parts.forEach(part -> named.put(part.address().name(), part.machine()));
+        return named;
+    }
+
+    /** Notes that nodes keep commands for unknown names out of the log. */
+    void namesAreChecked() {
+        absent.namesAreChecked();
+    }
+
+    boolean hasInForce(MachinePrefix address, int applicationVersion) {
+        for (NamedMachine part : parts) {
+            if (part.address().equals(address)) {
+                return applicationVersion >= part.since();
+            }
+        }
+        return false;
+    }
+
+    /** See {@link NamedMachine#resetUnlessInForce}. */
+    public void resetUnlessInForce(int applicationVersion) {
+        parts.forEach(part -> part.resetUnlessInForce(applicationVersion));
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return Stream.concat(parts.stream(), Stream.of(absent))
+                .flatMap(part -> part.risks().stream())
+                .toList();
+    }
+}

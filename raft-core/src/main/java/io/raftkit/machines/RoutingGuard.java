@@ -1,0 +1,142 @@
+package io.raftkit.machines;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.error.StateMachineException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.model.Risk;
+import io.raftkit.spi.RiskSource;
+import io.raftkit.spi.StateMachine;
+import io.raftkit.spi.StateMachine.ApplyContext;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps commands, queries and snapshots of {@code StateMachines} from a state machine without names, which would take
+ * them for its own.
+ *
+ * <p>A state machine that reports no wrapped ones may still be a wrapper that hides {@code StateMachines}. When the
+ * first address arrives, it gets the query {@link #PROBE}, which only {@code StateMachines} answers with {@link
+ * #ANSWER}. An application that uses no names never sees that query.
+ */
+public final class RoutingGuard implements RiskSource {
+    /** An address with an empty name, which no state machine can have. */
+    public static final Bytes PROBE = MachinePrefix.nameless();
+
+    public static final Bytes ANSWER = Bytes.utf8("io.raftkit.StateMachines");
+
+    private static final Logger LOG = LoggerFactory.getLogger(RoutingGuard.class);
+
+    private final StateMachine machine;
+    private final List<NamedMachines> visible;
+
+    /** Whether the state machine has names; null until it was probed. Written on the apply loop. */
+    private volatile @Nullable Boolean exist;
+
+    private volatile List<Risk> risks = List.of();
+
+    /**
+     * Creates the names of a node's state machine.
+     *
+     * @param visible the parts of each {@code StateMachines} that it reports to wrap
+     * @param mayHide whether it has a layer that could wrap others without reporting them
+     */
+    public RoutingGuard(StateMachine machine, List<NamedMachines> visible, boolean mayHide) {
+        this.machine = machine;
+        this.visible = List.copyOf(visible);
+        if (visible.size() == 1) { // nested names are not checked
+            visible.get(0).namesAreChecked();
+        }
+        if (!visible.isEmpty() || !mayHide) {
+            exist = !visible.isEmpty();
+        }
+    }
+
+    /** Whether {@link #requireFor} may be called on any thread, and not only on the apply loop. */
+    public boolean areKnown() {
+        return exist != null;
+    }
+
+    /** Whether the state machine has names. On the apply loop, unless they {@link #areKnown}. */
+    private boolean exist() {
+        Boolean known = exist;
+        if (known == null) {
+            known = probe();
+            exist = known;
+        }
+        return known;
+    }
+
+    private boolean probe() {
+        try {
+            Bytes answer = machine.query(PROBE);
+            return IntStream.rangeClosed(0, answer.length() - ANSWER.length()) // a wrapper may add to it
+                    .anyMatch(at -> answer.slice(at, ANSWER.length()).equals(ANSWER));
+        } catch (RuntimeException | Error e) { // as for any query
+            LOG.debug("the state machine has no names", e);
+            return false;
+        }
+    }
+
+    /** Refuses a client's command or query with an address, unless the state machine has names. */
+    public void requireFor(Bytes request) {
+        MachinePrefix address = MachinePrefix.in(request);
+        if (address != null && !exist()) {
+            throw new InvalidRequestException("this server has no state machine " + address.name() + ", only one"
+                    + " without a name: leave out machine(..), or give all members StateMachines.of(name, ..) first");
+        }
+    }
+
+    /** Whether a member may lack the state machine at an address. False if a wrapper hides the names. */
+    public boolean mayBeMissing(MachinePrefix address, int applicationVersion) {
+        return !visible.isEmpty() && visible.stream().noneMatch(parts -> parts.hasInForce(address, applicationVersion));
+    }
+
+    /**
+     * Stops a node without names at a command with an address. It can neither apply nor skip the command, because it
+     * does not know whether the name is that of its own state machine. Earlier levels keep their effect.
+     */
+    public void requireToApply(ApplyContext context, Bytes command) {
+        MachinePrefix address = MachinePrefix.in(command);
+        if (address == null || exist()) {
+            return;
+        }
+        String problem = "the command is for the state machine " + address.name()
+                + ", but this server has only one without a name";
+        if (context.features() >= Levels.REVISED_RULES) {
+            throw new StateMachineException(problem + ": start it with the StateMachines that the command was sent to,"
+                    + " or with StateMachines.of(name, ..) of the first if the others were removed");
+        }
+        if (risks.isEmpty()) {
+            risks = List.of(new Risk(
+                    Risk.Kind.STATE_IN_DOUBT,
+                    "entry " + context.index() + ": " + problem
+                            + ", which has applied it. Give the server the StateMachines of the others"));
+            LOG.warn("entry {}: {}. That one gets it, so its state may be wrong from now on", context.index(), problem);
+        }
+    }
+
+    /** Returns the state in a snapshot; stops a node without names if that is one of several state machines. */
+    public InputStream requireToRestore(InputStream state) throws IOException {
+        InputStream source = state.markSupported() ? state : new BufferedInputStream(state);
+        source.mark(Long.BYTES);
+        Bytes head = Bytes.wrap(source.readNBytes(Long.BYTES));
+        source.reset();
+        if (head.length() == Long.BYTES && head.longAt(0) == MachinePrefix.MARK && !exist()) {
+            throw new StateMachineException("the snapshot holds state machines with names, but this server has only"
+                    + " one without a name: start it with StateMachines.of(name, ..), also if only the first is left");
+        }
+        return source;
+    }
+
+    @Override
+    public List<Risk> risks() {
+        return risks;
+    }
+}

@@ -1,0 +1,87 @@
+package io.raftkit.runtime.checksum;
+
+import io.raftkit.model.Bytes;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.runtime.version.LocalSchemas;
+import io.raftkit.spi.EventLoop;
+import io.raftkit.spi.StateRows;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The digest of this node's state before entry 1. It is void once another member's snapshot has replaced the state. */
+@NodeScope
+public final class InitialStateDigest {
+    private static final Logger LOG = LoggerFactory.getLogger(InitialStateDigest.class);
+
+    private final ApplicationState application;
+
+    private final LocalSchemas shapes;
+    private volatile Bytes digest = Bytes.EMPTY;
+    private volatile long startIndex;
+
+    @Inject
+    public InitialStateDigest(ApplicationState application, LocalSchemas shapes) {
+        this.application = application;
+        this.shapes = shapes;
+    }
+
+    /** Continues with the digest that a state on disk has stored. */
+    public void resume(Bytes stored) {
+        digest = stored;
+    }
+
+    /**
+     * Summarizes a state to which nothing was applied or restored yet.
+     *
+     * @param snapshotIndex the end of the node's own snapshot, which it will restore; 0 if it has none
+     * @param mayCapture false for a log in memory: tests there count on captures for snapshots only
+     */
+    public void measure(long snapshotIndex, boolean mayCapture, EventLoop apply) {
+        startIndex = snapshotIndex;
+        List<StateRows> listing = application.listingRows();
+        if (listing.isEmpty() && mayCapture && !application.isOnDisk()) {
+            // Also written there: a state machine may not expect a restore or a snapshot while a capture is open.
+            apply.execute(() -> resume(encoded(() -> ofCaptures(snapshotIndex > 0))));
+        } else if (!listing.isEmpty() && snapshotIndex == 0) {
+            resume(encoded(() -> StateDigest.ofRows(listing)));
+        }
+    }
+
+    /** Written for this node's own version: only members of one version are compared. */
+    private StateDigest ofCaptures(boolean isLater) throws IOException {
+        return shapes.ownScope().run(() -> StateDigest.ofCaptures(application.parts(), shapes.hashOfStates(), isLater));
+    }
+
+    /** A comparison must never stop a node. */
+    private static Bytes encoded(Callable<@Nullable StateDigest> summary) {
+        try {
+            StateDigest result = summary.call();
+            return result == null ? Bytes.EMPTY : result.encode();
+        } catch (Exception | AssertionError | LinkageError e) {
+            LOG.info("the first state is not compared with those of other members: {}", e.toString());
+            return Bytes.EMPTY;
+        }
+    }
+
+    /** The state is now that of the snapshot up to {@code index}. */
+    public void restored(long index) {
+        if (index != startIndex) {
+            forget();
+        }
+    }
+
+    public void forget() {
+        digest = Bytes.EMPTY;
+    }
+
+    /** Empty if it is unknown. */
+    public Bytes digest() {
+        return digest;
+    }
+}

@@ -1,0 +1,45 @@
+package io.raftkit.runtime.membership;
+
+import io.raftkit.consensus.BootstrapPolicy;
+import io.raftkit.runtime.node.HostServices;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.startup.NodePorts;
+import io.raftkit.spi.Transport;
+import java.time.Duration;
+import java.util.Optional;
+
+/** How long a node that lists only itself listens for its former cluster before it begins a new one. */
+public final class BootstrapDelay {
+    /** For the handshake and the first message. */
+    private static final Duration MAX_MARGIN = Duration.ofMillis(500);
+
+    private static final Duration MAX_REDIAL = Duration.ofSeconds(10);
+
+    private BootstrapDelay() {}
+
+    /** No cluster can call an address such as port 0. */
+    public static BootstrapPolicy founding(NodeSettings settings, Transport transport) {
+        boolean listens = settings.others().isEmpty()
+                && settings.joinAs() == null
+                && !settings.neverBootstraps()
+                && transport.isReachable(settings.endpoint().address());
+        Duration margin = min(MAX_MARGIN, settings.config().electionTimeout());
+        Optional<Duration> redial = listens ? transport.redialTime() : Optional.empty();
+        return new BootstrapPolicy(
+                !settings.neverBootstraps(),
+                redial.map(time -> min(time, MAX_REDIAL).plus(margin)).orElse(Duration.ZERO));
+    }
+
+    /** Holds up the start of a lone node, so that the listening does not count against the first request's timeout. */
+    public static void await(NodeSettings settings, NodePorts ports, Peers peers) {
+        Duration time = founding(settings, ports.transport()).listening();
+        if (!time.isZero() && ports.hosting().equals(HostServices.LONE)) {
+            ports.loops().await(peers.configured(), time.plus(MAX_MARGIN));
+        }
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+}

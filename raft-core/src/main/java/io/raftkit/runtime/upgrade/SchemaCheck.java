@@ -1,0 +1,109 @@
+package io.raftkit.runtime.upgrade;
+
+import io.raftkit.consensus.RestoredMembers;
+import io.raftkit.deployment.Lineage;
+import io.raftkit.error.StorageException;
+import io.raftkit.model.Configuration;
+import io.raftkit.model.EntryType;
+import io.raftkit.model.Levels;
+import io.raftkit.model.LogEntry;
+import io.raftkit.model.LogId;
+import io.raftkit.model.RecoveredLog;
+import io.raftkit.model.Snapshot;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.session.ReplicatedState;
+import io.raftkit.runtime.startup.NodePorts;
+import io.raftkit.runtime.startup.StartingPoint;
+import io.raftkit.runtime.version.Declarations;
+import io.raftkit.runtime.version.LocalSchemas;
+import io.raftkit.runtime.version.Rollout;
+import io.raftkit.session.SessionRequest;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Refuses the start of an application that would misread what its node has stored. Changes nothing (ADR 0055). */
+public final class SchemaCheck {
+    private final NodeSettings settings;
+    private final NodePorts ports;
+    private final RecoveredLog log;
+    private final LocalSchemas shapes;
+    private final Rollout rollout;
+
+    /** Whether a command or a declaration follows the snapshot. */
+    private boolean isUsed;
+
+    @Inject
+    SchemaCheck(NodeSettings settings, NodePorts ports, RecoveredLog log, LocalSchemas shapes, Rollout rollout) {
+        this.settings = settings;
+        this.ports = ports;
+        this.log = log;
+        this.shapes = shapes;
+        this.rollout = rollout;
+    }
+
+    /** Compares with the shapes in force at the end of the log, whose last configuration is {@code latest}. */
+    public void run(StartingPoint start, Configuration latest) {
+        if (!shapes.areKnown() || !start.hasState() || latest.levels().features() < Levels.SHAPES) {
+            rollout.start(Declarations.NONE, latest);
+            return;
+        }
+        Snapshot snapshot = start.snapshot();
+        Declarations first = snapshot == null ? Declarations.NONE : in(snapshot);
+        Declarations last = snapshot == null
+                ? follow(first, latest, LogId.ZERO)
+                : follow(first, snapshot.metadata().configuration(), snapshot.lastIncluded());
+        // A backup brings the declarations of its former cluster along.
+        boolean areFormer = snapshot != null && isBackup(snapshot) && !isUsed;
+        rollout.requireCompatibleWith(areFormer ? new Declarations(last.inForce(), Map.of(), Set.of()) : last);
+        shapes.requireRestorable(first.inForce());
+        rollout.start(last, latest);
+    }
+
+    private static boolean isBackup(Snapshot snapshot) {
+        Configuration configuration = snapshot.metadata().configuration();
+        return RestoredMembers.areIn(configuration)
+                || (Lineage.isRestored(configuration.clusterId())
+                        && configuration.members().size() == 1
+                        && snapshot.metadata().configurationIndex() == snapshot.index());
+    }
+
+    private Declarations in(Snapshot snapshot) {
+        try {
+            return ReplicatedState.declarationsAt(snapshot, ports.application(), ports.snapshots());
+        } catch (IOException e) {
+            throw new StorageException(
+                    settings + ": the snapshot up to " + snapshot.lastIncluded() + " cannot be restored: " + e, e);
+        }
+    }
+
+    /** An entry need not be committed: shapes come into force only after all members have had them. */
+    private Declarations follow(Declarations first, Configuration ofFirst, LogId after) {
+        Declarations declarations = first;
+        Configuration configuration = ofFirst;
+        long index = log.contains(after) ? after.index() : log.lastIndex();
+        while (index < log.lastIndex()) {
+            List<LogEntry> batch =
+                    ports.log().read(index, log.lastIndex(), settings.config().maxBatchBytes());
+            if (batch.isEmpty()) {
+                throw new StorageException(settings + ": entry " + (index + 1) + " is not in the log store");
+            }
+            for (LogEntry entry : batch) {
+                isUsed |= entry.type() == EntryType.COMMAND
+                        || (entry.type() == EntryType.SESSION
+                                && (SessionRequest.hasCommand(entry.payload()) || Declarations.dependOn(entry)));
+                Configuration before = configuration;
+                if (entry.type() == EntryType.CONFIGURATION) {
+                    configuration = Configuration.decode(entry.payload());
+                }
+                if (Declarations.dependOn(entry)) {
+                    declarations = declarations.after(entry, before, configuration);
+                }
+            }
+            index += batch.size();
+        }
+        return declarations;
+    }
+}

@@ -1,0 +1,254 @@
+package io.raftkit.runtime.version;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.model.Bytes;
+import io.raftkit.model.Levels;
+import io.raftkit.model.Risk;
+import io.raftkit.runtime.node.NodeScope;
+import io.raftkit.runtime.node.NodeSettings;
+import io.raftkit.runtime.node.Peers;
+import io.raftkit.runtime.node.Risks;
+import io.raftkit.runtime.state.ApplicationState;
+import io.raftkit.shapes.Change;
+import io.raftkit.shapes.CommandProbe;
+import io.raftkit.shapes.Described;
+import io.raftkit.shapes.DescribedState;
+import io.raftkit.shapes.SchemaProvider;
+import io.raftkit.shapes.SnapshotScope;
+import io.raftkit.spi.StateMachine;
+import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** The version and shapes of this node's application, and how they compare with recorded ones. From any thread. */
+@NodeScope
+public final class LocalSchemas {
+    private record Layer(String name, boolean isFirst, SchemaProvider types) {
+        MachineSchemas in(Declaration declaration) {
+            return declaration.part(name, isFirst);
+        }
+    }
+
+    private final StateMachine machine;
+    private final List<Layer> layers = new ArrayList<>();
+    private final Declaration declaration;
+
+    @Inject
+    LocalSchemas(ApplicationState application, NodeSettings settings, Peers peers, Risks risks) {
+        this.machine = application.machine();
+        Declaration whole = describe(application, settings.levels().application());
+        int bytes =
+                Declarations.declaring(settings.self(), whole, false).encode().length();
+        boolean fits = layers.isEmpty() || bytes <= peers.maxPayloadBytes();
+        this.declaration = fits ? whole : new Declaration(whole.version(), List.of());
+        if (!fits) {
+            layers.clear();
+            risks.begin(
+                    "shapes",
+                    Risk.Kind.SETUP,
+                    settings + " cannot check upgrades: the shapes of its types have " + bytes
+                            + " bytes. Raise the limit of the transport (maxFrameBytes) on all servers");
+        }
+    }
+
+    /** For a state machine that belongs to no node. */
+    public LocalSchemas(ApplicationState application, int version) {
+        this.machine = application.machine();
+        this.declaration = describe(application, version);
+    }
+
+    private Declaration describe(ApplicationState application, int version) {
+        List<MachineSchemas> parts = new ArrayList<>();
+        application.partsByName().forEach((name, part) -> {
+            List<SchemaProvider> found = application.stack().schemasIn(part);
+            // Several in a user's wrapper have no names by which a later version could find them.
+            Optional<SchemaProvider> only = found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+            only.ifPresent(types -> layers.add(new Layer(name, parts.isEmpty(), types)));
+            parts.add(new MachineSchemas(
+                    name,
+                    only.flatMap(SchemaProvider::commandType)
+                            .map(Described::shape)
+                            .orElse(Bytes.EMPTY),
+                    only.flatMap(SchemaProvider::stateType)
+                            .map(Described::shape)
+                            .orElse(Bytes.EMPTY)));
+        });
+        return new Declaration(version, layers.isEmpty() ? List.of() : List.copyOf(parts));
+    }
+
+    public Declaration declaration() {
+        return declaration;
+    }
+
+    /** Whether any type describes itself. */
+    public boolean areKnown() {
+        return !layers.isEmpty();
+    }
+
+    /** The check for entries at which these levels and shapes are in force; null if they need none. */
+    public @Nullable AdditionCheck additionCheck(Levels levels, @Nullable Declaration inForce) {
+        // Shapes can come into force later than their version, whose guards are open by then.
+        if (inForce == null || inForce.version() < levels.application()) {
+            return null;
+        }
+        List<DescribedState> changed = layers.stream()
+                .filter(layer ->
+                        !layer.in(inForce).state().equals(layer.in(declaration).state()))
+                .flatMap(layer -> layer.types().stateType().stream())
+                .map(DescribedState.class::cast)
+                .toList();
+        return changed.isEmpty() ? null : new AdditionCheck(changed, scope(levels, inForce));
+    }
+
+    /** Why a snapshot would lose values that the version in force may need; null if it would not. */
+    public @Nullable String objectionToSnapshot(Levels levels, @Nullable Declaration inForce) {
+        if (inForce == null || declaration.version() <= levels.application()) {
+            return null;
+        }
+        List<String> lost = changesOfState(inForce, Change.Kind.LOST_FIELD);
+        return lost.isEmpty()
+                ? null
+                : "version " + declaration.version() + " drops " + String.join(" and ", lost)
+                        + " from the state, which a rollback to version " + inForce.version() + " may need."
+                        + " Snapshots and backups resume when version " + declaration.version() + " comes into force,"
+                        + " or at once if @JsonIgnoreProperties on the record says that the values may go";
+    }
+
+    /** The differences of one kind between the declared states and recorded ones. */
+    public List<String> changesOfState(Declaration recorded, Change.Kind kind) {
+        return changes(recorded, SchemaProvider::stateType, MachineSchemas::state)
+                .filter(change -> change.kind() == kind)
+                .map(Change::text)
+                .distinct()
+                .toList();
+    }
+
+    /** The declared states, in the order of their state machines. */
+    public List<DescribedState> declaredStates() {
+        return layers.stream()
+                .flatMap(layer -> layer.types().stateType().stream())
+                .map(DescribedState.class::cast)
+                .toList();
+    }
+
+    /** A hash of the shapes of the declared states; 0 if there are none. */
+    public int hashOfStates() {
+        CRC32C hash = new CRC32C();
+        declaration.parts().forEach(part -> hash.update(part.state().asByteBuffer()));
+        return (int) hash.getValue();
+    }
+
+    /** Why commands of a recorded shape would be read wrongly. */
+    public List<String> conflictsInCommands(Declaration recorded) {
+        return changes(recorded, SchemaProvider::commandType, MachineSchemas::commands)
+                .filter(change -> change.kind() == Change.Kind.CONFLICT)
+                .map(Change::text)
+                .toList();
+    }
+
+    /** Without a higher version, a lost field may as well belong to a later build, which uses it. */
+    private List<String> conflictsInState(Declaration recorded) {
+        boolean isLater = declaration.version() > recorded.version();
+        return changes(recorded, SchemaProvider::stateType, MachineSchemas::state)
+                .flatMap(change -> switch (change.kind()) {
+                    case CONFLICT -> Stream.of(change.text());
+                    case LOST_FIELD, LOST_VALUE ->
+                        isLater
+                                ? Stream.<String>empty()
+                                : Stream.of("its state lacks " + change.text() + ". If you have removed that, declare a"
+                                        + " higher applicationVersion, such as " + (recorded.version() + 1L)
+                                        + ", or delete the data directory if it holds only test data;"
+                                        + " otherwise start the later build");
+                    case ADDITION, IGNORED_FIELD -> Stream.<String>empty();
+                })
+                .toList();
+    }
+
+    private Stream<Change> changes(
+            Declaration recorded,
+            Function<SchemaProvider, Optional<Described>> type,
+            Function<MachineSchemas, Bytes> shape) {
+        return layers.stream().flatMap(layer -> {
+            Bytes before = shape.apply(layer.in(recorded));
+            return type.apply(layer.types()).filter(any -> !before.isEmpty()).stream()
+                    .flatMap(own -> own.changesSince(before).stream());
+        });
+    }
+
+    /** Throws an exception if this application would misread the commands or the state of the shapes in force. */
+    public void requireCompatibleWith(@Nullable Declaration inForce) {
+        if (inForce != null && isComparable(inForce)) {
+            List<String> conflicts = new ArrayList<>(conflictsInCommands(inForce));
+            conflicts.addAll(conflictsInState(inForce));
+            refuse(conflicts, "the data of version " + inForce.version(), "That version still runs");
+        }
+    }
+
+    /** Throws an exception if this application would misread a snapshot with these shapes. */
+    public void requireRestorable(@Nullable Declaration ofSnapshot) {
+        if (ofSnapshot != null && isComparable(ofSnapshot)) {
+            refuse(
+                    conflictsInState(ofSnapshot),
+                    "a snapshot of version " + ofSnapshot.version(),
+                    "If there are versions in between, start each in turn");
+        }
+    }
+
+    /** A node that is older than the version in force stops for that reason. */
+    private boolean isComparable(Declaration recorded) {
+        return recorded.version() <= declaration.version();
+    }
+
+    private static void refuse(List<String> conflicts, String what, String advice) {
+        if (!conflicts.isEmpty()) {
+            throw new InvalidRequestException("this application would misread " + what + ": "
+                    + String.join("; ", new LinkedHashSet<>(conflicts)) + ". Nothing is lost. " + advice);
+        }
+    }
+
+    /** What an application with other shapes, or with these, would lose of a command. */
+    public Optional<Change> lossAt(Bytes command, Declaration reader) {
+        return CommandProbe.arrivals(machine, command).stream()
+                .flatMap(arrival -> layers.stream()
+                        .filter(layer -> layer.types().equals(arrival.layer()))
+                        .map(layer -> layer.in(reader).commands())
+                        .filter(shape -> !shape.isEmpty())
+                        .flatMap(shape ->
+                                arrival
+                                        .layer()
+                                        .commandType()
+                                        .flatMap(type -> type.lossAt(arrival.command(), shape))
+                                        .stream()))
+                .max(Comparator.comparing(Change::kind));
+    }
+
+    /** The scope of a capture that only this node's version needs to read. */
+    public SnapshotScope ownScope() {
+        return scope(new Levels(Levels.NEWEST, declaration.version()), declaration);
+    }
+
+    /** The scope of a snapshot at whose last entry these levels and shapes are in force. */
+    public SnapshotScope scope(Levels levels, @Nullable Declaration inForce) {
+        Map<Described, Bytes> recorded = new HashMap<>();
+        for (Layer layer : layers) {
+            Bytes shape = inForce == null ? Bytes.EMPTY : layer.in(inForce).state();
+            if (!shape.isEmpty()) {
+                layer.types().stateType().ifPresent(type -> recorded.put(type, shape));
+            }
+        }
+        return new SnapshotScope(
+                levels.application(),
+                Math.max(levels.application(), declaration.version()),
+                recorded,
+                levels.features());
+    }
+}

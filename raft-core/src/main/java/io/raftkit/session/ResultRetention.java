@@ -1,0 +1,72 @@
+package io.raftkit.session;
+
+import io.raftkit.error.InvalidRequestException;
+import io.raftkit.session.SessionRequest.KeepAlive;
+import io.raftkit.spi.SessionLink;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Tells the cluster to keep the results of commands that have a handle. Until it has confirmed that, the {@link
+ * CommandWindow} does not acknowledge them, which would discard them.
+ */
+final class ResultRetention {
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+    private final ClientSession session;
+    private final SessionLink link;
+
+    // Guarded by the session.
+    private final CommandWindow window;
+    private boolean isBusy;
+
+    ResultRetention(ClientSession session, CommandWindow window, SessionLink link) {
+        this.session = session;
+        this.window = window;
+        this.link = link;
+    }
+
+    /** Sends the requests that are due, unless earlier ones are under way. The caller holds the session's lock. */
+    void begin() {
+        if (!isBusy) {
+            again();
+        }
+    }
+
+    /** Like {@link #begin}, but earlier requests may be lost. */
+    void again() {
+        if (window.hasResultsToKeep()) {
+            isBusy = true;
+            link.schedule(Duration.ZERO, this::send);
+        }
+    }
+
+    private void send() {
+        List<KeepAlive> requests;
+        synchronized (session) {
+            requests = window.requestsToKeep(session.id());
+            isBusy = !requests.isEmpty();
+        }
+        for (KeepAlive request : requests) {
+            boolean isLast = request.equals(requests.get(requests.size() - 1));
+            var unused = link.applyRequest(request.encode())
+                    .whenComplete((applied, failure) ->
+                            answered(request, failure == null || failure instanceof InvalidRequestException, isLast));
+        }
+    }
+
+    /** A refusal settles a request too: losing a result is better than holding up the session. */
+    private void answered(KeepAlive request, boolean isSettled, boolean isLast) {
+        synchronized (session) {
+            if (isSettled) {
+                window.kept(request);
+            }
+            if (isLast && isSettled) {
+                isBusy = false;
+                begin();
+            } else if (isLast) {
+                link.scheduleRetry(RETRY_DELAY, this::send);
+            }
+        }
+    }
+}

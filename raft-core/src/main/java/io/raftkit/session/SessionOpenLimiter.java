@@ -1,0 +1,93 @@
+package io.raftkit.session;
+
+import io.raftkit.error.OverloadedException;
+import io.raftkit.spi.DeferredCallbacks;
+import io.raftkit.spi.SessionLink;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Limits the sessions that one node or client opens at a time. Without a limit, all attempts of an overload time out in
+ * the queues, are repeated, and leave sessions that no client knows. Thread-safe.
+ *
+ * <p>Further openings wait for up to half of {@code requestTimeout}, so that a burst passes. Once one has waited that
+ * long, the limit is a tenth until the overload ends.
+ */
+public final class SessionOpenLimiter {
+    private static final int MAX_RUNNING = 512;
+
+    /** About 10 MiB. A limit in time alone would let a flood fill the heap. */
+    private static final int MAX_WAITING = 20_000;
+
+    /** A link whose openings are limited. */
+    public interface Owner {
+        SessionOpenLimiter openings();
+    }
+
+    private record Waiting(CompletableFuture<?> opened, Runnable begin, long since) {}
+
+    private final SessionLink link;
+    private final DeferredCallbacks due = new DeferredCallbacks();
+
+    // Guarded by this object.
+    private final Deque<Waiting> waiting = new ArrayDeque<>(0);
+    private int running;
+    private boolean isOverloaded;
+
+    public SessionOpenLimiter(SessionLink link) {
+        this.link = link;
+    }
+
+    /** Runs {@code begin} now or later, or fails {@code opened}. */
+    void add(CompletableFuture<?> opened, Runnable begin) {
+        admit(new Waiting(opened, begin, link.nanoTime())).run();
+    }
+
+    private synchronized Runnable admit(Waiting opening) {
+        if (running < MAX_RUNNING) {
+            running++;
+            return () -> begin(opening);
+        }
+        long longestWait =
+                waiting.isEmpty() ? 0 : opening.since() - waiting.getFirst().since();
+        if (waiting.size() >= MAX_WAITING || longestWait > maxWaitNanos() / (isOverloaded ? 2 : 1)) {
+            return () -> refuse(opening);
+        }
+        waiting.add(opening);
+        return () -> {};
+    }
+
+    private long maxWaitNanos() {
+        return link.requestTimeout().toNanos() / (isOverloaded ? 10 : 2);
+    }
+
+    private void begin(Waiting opening) {
+        var unused = opening.opened().whenComplete((session, failure) -> {
+            ended(link.nanoTime());
+            due.run();
+        });
+        opening.begin().run();
+    }
+
+    private synchronized void ended(long now) {
+        while (!waiting.isEmpty()) {
+            Waiting next = waiting.remove();
+            if (now - next.since() <= maxWaitNanos()) {
+                due.add(() -> begin(next));
+                return;
+            }
+            isOverloaded = true;
+            due.add(() -> link.executeApart(() -> refuse(next)));
+        }
+        running--;
+        isOverloaded &= running > MAX_RUNNING / 2;
+    }
+
+    private static void refuse(Waiting opening) {
+        opening.opened()
+                .completeExceptionally(new OverloadedException(
+                        "sessions are requested faster than the cluster opens them: keep a session for many commands",
+                        true));
+    }
+}

@@ -1,0 +1,68 @@
+package io.raftkit.typed.state;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A list or a set, written as an array. */
+record CollectionAdapter(boolean isSet, TypeAdapter content) implements TypeAdapter {
+    @Override
+    public void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException {
+        requireReadableDuplicates(value, audience);
+        ReaderSchema ofContent = audience.content();
+        out.open('[');
+        for (Object element : Frozen.inOrder((Collection<?>) value, content)) {
+            out.next();
+            content.writeNullable(element, out, ofContent);
+        }
+        out.close(']');
+    }
+
+    @Override
+    public Object read(JsonInput in) throws IOException {
+        List<@Nullable Object> elements = new ArrayList<>();
+        for (boolean more = in.open('[', ']'); more; more = in.next(']')) {
+            elements.add(content.readNullable(in));
+        }
+        Collection<?> result = of(elements);
+        if (result.size() < elements.size()) {
+            throw Mismatch.expected("distinct elements");
+        }
+        return result;
+    }
+
+    @Override
+    public Object freeze(Object value, Nesting nesting) {
+        if (value instanceof Frozen) {
+            return value;
+        }
+        List<@Nullable Object> elements = new ArrayList<>(Frozen.inOrder((Collection<?>) value, content));
+        if (!content.isAlwaysFrozen()) {
+            elements.replaceAll(element -> content.freezeNullable(element, nesting));
+        }
+        return of(elements);
+    }
+
+    private Collection<?> of(List<?> elements) {
+        return isSet ? new Frozen.OfSet(elements) : new Frozen.OfList(elements);
+    }
+
+    @Override
+    public Object absent() {
+        return of(List.of());
+    }
+
+    @Override
+    public List<TypeAdapter> parts() {
+        return List.of(content);
+    }
+
+    static void requireReadableDuplicates(Object value, ReaderSchema audience) throws Mismatch {
+        if (!audience.readsDuplicates() && value instanceof List<?> list && new HashSet<>(list).size() < list.size()) {
+            throw Mismatch.notInForce("a list with duplicates");
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.raftkit.typed.state;
+
+import java.io.IOException;
+import java.util.List;
+
+/** An enum, by the names of its constants. Both lists are in the order of their ordinals. */
+record EnumAdapter(Class<?> type, List<?> constants, List<Label> labels) implements TextAdapter {
+    @Override
+    @SuppressWarnings("EnumOrdinal") // is not stored
+    public String text(Object value, ReaderSchema audience) throws IOException {
+        return audience.require(labels.get(((Enum<?>) value).ordinal()));
+    }
+
+    @Override
+    public Object parse(String text) throws IOException {
+        int index = Label.indexOf(labels, text);
+        if (index < 0) {
+            throw new Mismatch(type.getSimpleName() + " has no constant " + text
+                    + ". Put it back, or if it was renamed, add @JsonProperty(\"" + text + "\")");
+        }
+        return constants.get(index);
+    }
+
+    @Override
+    public void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException {
+        out.string(text(value, audience));
+    }
+
+    @Override
+    public Object read(JsonInput in) throws IOException {
+        return parse(in.string());
+    }
+}

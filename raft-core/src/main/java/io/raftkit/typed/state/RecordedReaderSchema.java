@@ -1,0 +1,64 @@
+package io.raftkit.typed.state;
+
+import io.raftkit.shapes.Schema;
+import io.raftkit.typed.json.StateRules;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Readers with a recorded shape. It has no conflict with this node's, or the node would not have started. */
+record RecordedReaderSchema(Schema schema, Schema.Node type) implements ReaderSchema {
+    @Override
+    public @Nullable String nameOf(Label label) {
+        return type.reads(label.name())
+                ? label.name()
+                : label.aliases().stream().filter(type::reads).findFirst().orElse(null);
+    }
+
+    @Override
+    public ReaderSchema member(String name) {
+        return new RecordedReaderSchema(schema, schema.typeOf(type, name));
+    }
+
+    @Override
+    public ReaderSchema content() {
+        return member(StateRules.CONTENT);
+    }
+
+    @Override
+    public ReaderSchema keys() {
+        return member(StateRules.KEY);
+    }
+
+    @Override
+    public boolean readsNull() {
+        return !StateRules.isPrimitive(type);
+    }
+
+    @Override
+    public boolean readsDuplicates() {
+        return type.kind() != Schema.Kind.SET;
+    }
+
+    @Override
+    public @Nullable String narrow(SimpleAdapter form, String text) {
+        if (type.kind() == Schema.Kind.ENUM) {
+            return type.has(text, Schema.Role.PLAIN) ? text : null;
+        }
+        SimpleAdapter theirs = SimpleAdapter.named(type.name());
+        if (theirs == null || theirs.parser().equals(form.parser())) {
+            return text;
+        }
+        try {
+            String narrowed = form.isQuoted() ? text : whole(text);
+            theirs.parse(narrowed);
+            return form.parse(narrowed).equals(form.parse(text)) ? narrowed : null;
+        } catch (IOException | NumberFormatException e) {
+            return null;
+        }
+    }
+
+    /** Only whole numbers can be widened. A double writes them as 5.0 or 1.0E7. */
+    private static String whole(String number) {
+        return number.contains(".") ? Long.toString((long) Double.parseDouble(number)) : number;
+    }
+}

@@ -1,0 +1,64 @@
+package io.raftkit.typed.state;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** How the values of one declared type are frozen, written and read. Its callers deal with null. */
+sealed interface TypeAdapter
+        permits TextAdapter, OptionalAdapter, CollectionAdapter, MapAdapter, RecordAdapter, SealedAdapter {
+    void write(Object value, JsonOutput out, ReaderSchema audience) throws IOException;
+
+    Object read(JsonInput in) throws IOException;
+
+    /** Returns the value as a snapshot would restore it, with unmodifiable collections; itself if it is so already. */
+    default Object freeze(Object value, Nesting nesting) {
+        return value;
+    }
+
+    /** The value of a field that a snapshot lacks, or that is null. */
+    default @Nullable Object absent() {
+        return null;
+    }
+
+    /** The types of the values directly inside this one. */
+    default List<TypeAdapter> parts() {
+        return List.of();
+    }
+
+    /** Whether {@link #freeze} returns every value as it is. */
+    default boolean isAlwaysFrozen() {
+        return false;
+    }
+
+    default void writeNullable(@Nullable Object value, JsonOutput out, ReaderSchema audience) throws IOException {
+        if (value != null) {
+            write(value, out, audience);
+        } else if (audience.readsNull()) {
+            out.literal("null");
+        } else {
+            throw Mismatch.notInForce("null");
+        }
+    }
+
+    default @Nullable Object readNullable(JsonInput in) throws IOException {
+        return in.takeNull() ? freezeNullable(null, in.nesting()) : read(in);
+    }
+
+    default @Nullable Object freezeNullable(@Nullable Object value, Nesting nesting) {
+        return value == null ? null : freeze(value, nesting);
+    }
+
+    /** This type, and all that its values can contain. */
+    default Set<TypeAdapter> reachable() {
+        Set<TypeAdapter> found = new LinkedHashSet<>(List.of(this));
+        for (Deque<TypeAdapter> open = new ArrayDeque<>(found); !open.isEmpty(); ) {
+            open.remove().parts().stream().filter(found::add).forEach(open::add);
+        }
+        return found;
+    }
+}

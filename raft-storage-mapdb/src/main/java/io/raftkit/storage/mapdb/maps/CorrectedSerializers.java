@@ -1,0 +1,113 @@
+package io.raftkit.storage.mapdb.maps;
+
+import java.util.List;
+import java.util.Map;
+import org.mapdb.Serializer;
+import org.mapdb.serializer.GroupSerializer;
+import org.mapdb.serializer.SerializerCompressionDeflateWrapper;
+import org.mapdb.serializer.SerializerCompressionWrapper;
+import org.mapdb.serializer.SerializerDoubleArray;
+import org.mapdb.serializer.SerializerFloatArray;
+import org.mapdb.serializer.SerializerStringAscii;
+import org.mapdb.serializer.SerializerStringDelta2;
+
+/**
+ * The serializers that a map uses in place of those that it was given. They read all bytes that MapDB's have written.
+ *
+ * <p>A correction changes only calls that never returned, or that damaged the map. Other results stay even if they are
+ * wrong: commands in existing logs depend on them, and members of earlier releases apply the same commands.
+ */
+@SuppressWarnings("unchecked") // a replacement has the type of its original
+final class CorrectedSerializers {
+    /** Serializers of immutable values with {@code equals} and a specified hash. */
+    private static final List<Serializer<?>> OF_PLAIN_VALUES = List.of(
+            Serializer.STRING,
+            Serializer.STRING_ORIGHASH,
+            Serializer.STRING_DELTA,
+            Serializer.STRING_DELTA2,
+            Serializer.STRING_INTERN,
+            Serializer.STRING_ASCII,
+            Serializer.STRING_NOSIZE,
+            Serializer.LONG,
+            Serializer.LONG_PACKED,
+            Serializer.LONG_DELTA,
+            Serializer.INTEGER,
+            Serializer.INTEGER_PACKED,
+            Serializer.INTEGER_DELTA,
+            Serializer.SHORT,
+            Serializer.BYTE,
+            Serializer.CHAR,
+            Serializer.BOOLEAN,
+            Serializer.FLOAT,
+            Serializer.DOUBLE,
+            Serializer.UUID,
+            Serializer.BIG_INTEGER,
+            Serializer.BIG_DECIMAL);
+
+    private static final Map<Class<?>, GroupSerializer<?>> OF_SORTED_KEYS = Map.of(
+            SerializerStringDelta2.class, new DeltaStrings(),
+            SerializerStringAscii.class, new NarrowStrings(),
+            SerializerDoubleArray.class, new OrderedDoubles(),
+            SerializerFloatArray.class, new OrderedFloats());
+
+    private CorrectedSerializers() {}
+
+    static boolean isPlain(Serializer<?> serializer) {
+        return OF_PLAIN_VALUES.contains(serializer);
+    }
+
+    static <K> GroupSerializer<K> ofSortedKeys(GroupSerializer<K> keys) {
+        return Serializer.STRING.equals(keys) ? (GroupSerializer<K>) new PrefixStrings() : ofSortedElements(keys);
+    }
+
+    /** For a set, which has no {@code prefixSubMap}. */
+    static <K> GroupSerializer<K> ofSortedElements(GroupSerializer<K> keys) {
+        if (keys instanceof SerializerCompressionWrapper) {
+            return new SerializerCompressionWrapper<>(ofSortedElements(Internals.wrappedBy(keys)));
+        }
+        return (GroupSerializer<K>) OF_SORTED_KEYS.getOrDefault(keys.getClass(), (GroupSerializer<K>) readable(keys));
+    }
+
+    static <V> GroupSerializer<V> ofSortedValues(GroupSerializer<V> values, StateStore store) {
+        return values instanceof LeafValues || (isPlain(values) && values.fixedSize() >= 0)
+                ? values
+                : new LeafValues<>((GroupSerializer<V>) readable(values), store);
+    }
+
+    static <V> Serializer<V> ofHashedValues(Serializer<V> values) {
+        return values instanceof ComputedValues || isPlain(values) ? values : new ComputedValues<>(readable(values));
+    }
+
+    static <T> Serializer<T> readable(Serializer<T> serializer) {
+        return serializer instanceof SerializerCompressionDeflateWrapper<T> wrapper
+                ? new Deflated<>(wrapper)
+                : serializer;
+    }
+
+    /** Orders NaN last. MapDB finds it both below and above each number. Both zeros stay equal. */
+    private static int compareNumbers(double first, double second) {
+        return first == second ? 0 : Double.compare(first, second);
+    }
+
+    private static final class OrderedDoubles extends SerializerDoubleArray {
+        @Override
+        public int compare(double[] first, double[] second) {
+            int order = 0;
+            for (int i = 0; order == 0 && i < Math.min(first.length, second.length); i++) {
+                order = compareNumbers(first[i], second[i]);
+            }
+            return order == 0 ? Integer.compare(first.length, second.length) : order;
+        }
+    }
+
+    private static final class OrderedFloats extends SerializerFloatArray {
+        @Override
+        public int compare(float[] first, float[] second) {
+            int order = 0;
+            for (int i = 0; order == 0 && i < Math.min(first.length, second.length); i++) {
+                order = compareNumbers(first[i], second[i]);
+            }
+            return order == 0 ? Integer.compare(first.length, second.length) : order;
+        }
+    }
+}
