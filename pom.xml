@@ -761,7 +761,7 @@
       </build>
     </profile>
     <profile>
-      <!-- For Maven Central: docs/RELEASING.md. -->
+      <!-- For Maven Central: docs/internals/RELEASING.md. -->
       <id>release</id>
       <build>
         <plugins>

@@ -33,7 +33,7 @@
   </scm>
 
   <properties>
-    <!-- The public address of the repository. Set it before a release: docs/RELEASING.md. -->
+    <!-- The public address of the repository. Set it before a release: docs/internals/RELEASING.md. -->
     <raftkit.repository>https://git.example/raftkit</raftkit.repository>
   </properties>
 
@@ -142,7 +142,7 @@
 
   <profiles>
     <profile>
-      <!-- For Maven Central: docs/RELEASING.md. -->
+      <!-- For Maven Central: docs/internals/RELEASING.md. -->
       <id>release</id>
       <build>
         <plugins>

@@ -59,7 +59,7 @@ import picocli.CommandLine.ScopeType;
         footer = {
             "",
             "COMMAND --help lists the options. All other arguments go to JMH: -l lists its benchmarks, -h its",
-            "options. docs/BENCHMARKS.md explains what is measured."
+            "options. docs/guides/BENCHMARKS.md explains what is measured."
         })
 public final class Main {
     @Option(

@@ -7,7 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A library whose version the application chooses. docs/COMPATIBILITY.md has the same ranges.
+ * A library whose version the application chooses. docs/reference/COMPATIBILITY.md has the same ranges.
  *
  * <p>A version is never refused by its number, which repackaged jars lose or misstate. Instead, code uses the library,
  * and asks {@link #explain} if that ends in a {@link LinkageError}.
@@ -78,7 +78,7 @@ public enum Library {
                 .flatMap(text -> Stream.of(values()).filter(library -> library.isNamedIn(text)))
                 .findFirst()
                 .map(library -> library.title + " does not fit: " + library.versions() + " (" + firstLine(errors.get(0))
-                        + "). See docs/COMPATIBILITY.md of RaftKit");
+                        + "). See docs/reference/COMPATIBILITY.md of RaftKit");
     }
 
     private static List<Throwable> linkageErrorAndCauses(Throwable failure) {

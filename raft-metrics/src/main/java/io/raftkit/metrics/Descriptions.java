@@ -1,6 +1,6 @@
 package io.raftkit.metrics;
 
-/** The help text of each meter. docs/METRICS.md says more. */
+/** The help text of each meter. docs/reference/METRICS.md says more. */
 final class Descriptions {
     private Descriptions() {}
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics of a host: the meters of {@link RaftMetrics}, each combined over all groups. Their number depends on the
- * other hosts, not on the groups. {@code docs/METRICS.md} explains how each is combined.
+ * other hosts, not on the groups. {@code docs/reference/METRICS.md} explains how each is combined.
  *
  * <pre>{@code
  * HostMetrics metrics = new HostMetrics(host);

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics of one node. {@code docs/METRICS.md} explains each.
+ * The metrics of one node. {@code docs/reference/METRICS.md} explains each.
  *
  * <pre>{@code
  * RaftMetrics metrics = new RaftMetrics(node); // once the node has started

@@ -177,7 +177,7 @@ class RaftMetricsIT {
 
     @Test
     void pageListsAllMeters() throws Exception {
-        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/METRICS.md"));
+        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/reference/METRICS.md"));
         Set<String> listed = Pattern.compile("`(raftkit\\.[a-z.]+)`")
                 .matcher(page.substring(page.indexOf("## Meters"), page.indexOf("### Stages")))
                 .results()

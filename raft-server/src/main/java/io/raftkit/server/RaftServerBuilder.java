@@ -277,7 +277,7 @@ public final class RaftServerBuilder {
     }
 
     /**
-     * Changes any setting of docs/SETTINGS.md: {@code set("electionTimeout", "3s")}. Case, dashes, dots and underscores
+     * Changes any setting of docs/reference/SETTINGS.md: {@code set("electionTimeout", "3s")}. Case, dashes, dots and underscores
      * in the name do not matter.
      *
      * @throws IllegalArgumentException if there is no such setting, or the value is malformed

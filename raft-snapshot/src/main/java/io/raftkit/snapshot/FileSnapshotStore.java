@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * They are hard links in a directory beside it, {@code <name>.<random>.files}, and are not compressed. Each has one
  * checksum, which a stream verifies before it returns the file's last byte.
  *
- * <p>{@code docs/FORMATS.md} describes the format.
+ * <p>{@code docs/internals/FORMATS.md} describes the format.
  *
  * <p>A node locks its directory. Only one store may use it at a time; other files in it are ignored. Memory use is
  * about 1/5000 of the size of the state. Thread-safe.

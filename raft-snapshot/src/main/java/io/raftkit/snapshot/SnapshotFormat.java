@@ -7,7 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The layout of a snapshot file after its {@link SnapshotHeader}. docs/FORMATS.md describes it. */
+/** The layout of a snapshot file after its {@link SnapshotHeader}. docs/internals/FORMATS.md describes it. */
 final class SnapshotFormat {
     /** The number of state bytes in every chunk except the last, which may have fewer. */
     static final int CHUNK_BYTES = 1 << 16;

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "performance",
         description = {
-            "Measures all figures of docs/PERFORMANCE.md in 45 minutes, and writes that page, its chart and the"
+            "Measures all figures of docs/reference/PERFORMANCE.md in 45 minutes, and writes that page, its chart and the"
                     + " figures of README.md. Goes on where an earlier run has stopped.",
             "raft-bench/performance builds what it needs, and starts it."
         })
@@ -72,8 +72,9 @@ public final class PerformanceCommand implements Callable<Integer> {
         List<Section> all = adjusted(Section.ALL);
         List<Section> due = selected == null ? all : adjusted(select(selected.all()));
         due.forEach(section -> section.contenders().forEach(RaftLibrary::named));
-        if (!brief && !Files.isRegularFile(Path.of("docs/PERFORMANCE.md"))) {
-            throw new UsageException("there is no docs/PERFORMANCE.md: run this in the root of RaftKit's checkout");
+        if (!brief && !Files.isRegularFile(Path.of("docs/reference/PERFORMANCE.md"))) {
+            throw new UsageException(
+                    "there is no docs/reference/PERFORMANCE.md: run this in the root of RaftKit's checkout");
         }
         Path directory = Files.createDirectories(brief ? out.resolve("brief") : out);
         SectionResults results = new SectionResults(directory);

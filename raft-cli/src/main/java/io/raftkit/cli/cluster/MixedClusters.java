@@ -55,6 +55,6 @@ final class MixedClusters {
         return clusters.size() < 2
                 ? Optional.empty()
                 : Optional.of("the servers belong to different clusters: " + String.join("; ", clusters)
-                        + ". Keep one, and let the other servers join it without data (docs/MEMBERS.md)");
+                        + ". Keep one, and let the other servers join it without data (docs/operations/MEMBERS.md)");
     }
 }

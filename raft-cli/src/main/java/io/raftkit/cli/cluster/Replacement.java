@@ -72,7 +72,7 @@ final class Replacement {
                     ? Optional.empty()
                     : Optional.of("no member can be replaced without a majority, and the voters " + down
                             + " do not answer or have lost their data. Start them, or if they are lost for good, use"
-                            + " 'raftkit recover', or on hosts 'raftkit group recover' (docs/RECOVERY.md)");
+                            + " 'raftkit recover', or on hosts 'raftkit group recover' (docs/operations/RECOVERY.md)");
         } catch (IOException e) {
             return Optional.empty(); // the failure of the replacement itself is reported
         }

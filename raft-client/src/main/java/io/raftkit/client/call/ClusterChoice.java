@@ -201,6 +201,6 @@ final class ClusterChoice {
     /** Why no cluster is chosen. */
     String conflict() {
         return "the servers belong to different clusters, " + answers + ", and none has a majority of them: list only"
-                + " the servers of the right one (docs/MEMBERS.md)";
+                + " the servers of the right one (docs/operations/MEMBERS.md)";
     }
 }

@@ -110,7 +110,7 @@ record SameNameClusters(GroupId name, List<SurveyedGroup> all, UnderReplicatedGr
             plan.warn(
                     old.name(),
                     "the superseded replica on " + host + " has newer entries, whose writes the recovered or"
-                            + " restored group lacks. To read them, see 'If a lost host returns' in docs/RECOVERY.md");
+                            + " restored group lacks. To read them, see 'If a lost host returns' in docs/operations/RECOVERY.md");
         }
     }
 

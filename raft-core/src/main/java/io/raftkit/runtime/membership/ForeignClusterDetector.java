@@ -170,9 +170,9 @@ public final class ForeignClusterDetector {
     private String advice() {
         if (!settings.limits().isShared()) {
             return "Clients may write to both. Keep one, and let the servers of the other join it without data"
-                    + " (docs/MEMBERS.md)";
+                    + " (docs/operations/MEMBERS.md)";
         }
         return (isSuperseded() ? "" : "Clients may write to both. ")
-                + "Run 'raftkit host clean HOST' for each host that has returned (docs/RECOVERY.md)";
+                + "Run 'raftkit host clean HOST' for each host that has returned (docs/operations/RECOVERY.md)";
     }
 }

@@ -20,7 +20,7 @@ public final class Availability {
     /** How to go on when most members have lost their data. */
     public static final String AFTER_LOST_MAJORITY = "run 'raftkit recover' on a directory that still has data,"
             + " restore a backup, or remove neverBootstrap if it is set and"
-            + " restart all members with empty directories to begin an empty cluster (docs/RECOVERY.md)";
+            + " restart all members with empty directories to begin an empty cluster (docs/operations/RECOVERY.md)";
 
     private final NodeSettings settings;
     private final EventLoop clock;
@@ -237,7 +237,7 @@ public final class Availability {
     private String afterLostMajority() {
         return settings.limits().isShared()
                 ? "run 'raftkit recover --group " + settings.group() + "' on a host that still has data, or remove the"
-                        + " group on all hosts and create it again (docs/RECOVERY.md)"
+                        + " group on all hosts and create it again (docs/operations/RECOVERY.md)"
                 : AFTER_LOST_MAJORITY;
     }
 

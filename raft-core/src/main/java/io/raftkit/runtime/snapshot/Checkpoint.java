@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state of the last clean stop, as the {@link CheckpointStore} holds it (ADR 0064). Only the active version writes
- * one, so its metadata names that version. {@code docs/FORMATS.md} describes the bytes. From any thread.
+ * one, so its metadata names that version. {@code docs/internals/FORMATS.md} describes the bytes. From any thread.
  */
 @NodeScope
 public final class Checkpoint {

@@ -30,7 +30,7 @@ final class WebService {
         String self = arguments[0];
         Coordination coordination = Coordination.start(
                 Path.of(arguments[2]),
-                NettyTransport.create(), // on loopback addresses; see docs/SECURITY.md for others
+                NettyTransport.create(), // on loopback addresses; see docs/operations/SECURITY.md for others
                 self,
                 Arrays.copyOfRange(arguments, 3, arguments.length));
         Runtime.getRuntime().addShutdownHook(new Thread(coordination::close)); // another goes on at once

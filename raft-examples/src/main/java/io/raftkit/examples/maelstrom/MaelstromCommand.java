@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
         footer = {
             "  maelstrom test -w lin-kv --bin node.sh --node-count 3 --concurrency 2n --time-limit 60 --rate 100 \\",
             "      --nemesis partition",
-            "See docs/TESTING.md."
+            "See docs/guides/TESTING.md."
         })
 public final class MaelstromCommand implements Callable<Integer> {
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(3);

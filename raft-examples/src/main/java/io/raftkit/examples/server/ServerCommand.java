@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
             "   \"3\": {\"id\": 3, \"addr\": \":6003\", \"http\": \"127.0.0.1:8003\"}}",
             "Without a host, an address is on loopback. The default of \"http\" is port 8000 + id on loopback.",
             "On several hosts, nodes need certificates (--tls-cert, --tls-key, --tls-trust) and clients should need a",
-            "token (--client-token-file). docs/SECURITY.md explains how to create both.",
+            "token (--client-token-file). docs/operations/SECURITY.md explains how to create both.",
             "",
             "Examples:",
             "  java -jar raft-examples.jar server --id 1 --config cluster.json --data data/1",

@@ -180,7 +180,7 @@ public final class Settings {
         StringBuilder text = new StringBuilder("Settings:\n");
         MEANINGS.forEach((setting, meaning) -> text.append(String.format("  %-34s %s", usage(setting), meaning))
                 .append('\n'));
-        text.append("\nLimits and timeouts, see docs/SETTINGS.md of RaftKit:\n");
+        text.append("\nLimits and timeouts, see docs/reference/SETTINGS.md of RaftKit:\n");
         all().stream()
                 .skip(MEANINGS.size())
                 .forEach(setting -> text.append("  ").append(usage(setting)).append('\n'));

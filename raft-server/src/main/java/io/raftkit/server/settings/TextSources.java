@@ -72,7 +72,7 @@ public final class TextSources {
                 .toList();
         throw new IllegalArgumentException(
                 "there is no setting " + written + (similar.isEmpty() ? "" : ", but " + String.join(", ", similar))
-                        + ": see docs/SETTINGS.md of RaftKit");
+                        + ": see docs/reference/SETTINGS.md of RaftKit");
     }
 
     private static void apply(GivenSettings given, Setting<?> setting, String written, String value) {

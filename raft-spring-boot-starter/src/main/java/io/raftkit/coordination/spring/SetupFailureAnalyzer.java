@@ -27,7 +27,7 @@ final class SetupFailureAnalyzer implements FailureAnalyzer {
                 return new FailureAnalysis(
                         "RaftKit cannot start: " + cause.getMessage(),
                         "Correct this. The properties below " + CoordinationProperties.PREFIX
-                                + " are described in docs/SPRING.md of RaftKit.",
+                                + " are described in docs/guides/SPRING.md of RaftKit.",
                         cause);
             }
             if (cause instanceof NoSuchBeanDefinitionException missing && isNotSetUp(missing.getBeanType())) {

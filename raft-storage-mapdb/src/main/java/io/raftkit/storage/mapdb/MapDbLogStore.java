@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * failed write or sync the store takes no more writes.
  *
  * <p>A directory belongs to one node of one Raft group, and to one process at a time. The format is described in
- * {@code docs/FORMATS.md}.
+ * {@code docs/internals/FORMATS.md}.
  *
  * <pre>{@code
  * RaftNode node = RaftNode.builder().log(MapDbLogStore.open(Path.of("/var/lib/app/n1"))) ...

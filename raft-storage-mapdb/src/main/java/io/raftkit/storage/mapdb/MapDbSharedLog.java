@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Segments, recovery and the treatment of a full disk are those of a {@link MapDbLogStore}. A failed sync stops all
  * groups, and damage counts as the loss of all replicas. Entries of idle groups are copied out of old segments, so that
- * the files stay under twice the live bytes plus three segments. The format is described in {@code docs/FORMATS.md}.
+ * the files stay under twice the live bytes plus three segments. The format is described in {@code docs/internals/FORMATS.md}.
  *
  * <pre>{@code
  * RaftHost host = RaftHost.builder().log(MapDbSharedLog.open(Path.of("/var/lib/app/n1/log"))) ...

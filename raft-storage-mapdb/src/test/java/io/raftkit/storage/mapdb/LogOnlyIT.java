@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The log works without the libraries that only MapDB's collections need, see docs/USING.md. */
+/** The log works without the libraries that only MapDB's collections need, see docs/guides/USING.md. */
 @Tag("full")
 class LogOnlyIT {
     private static final List<String> ONLY_FOR_COLLECTIONS =

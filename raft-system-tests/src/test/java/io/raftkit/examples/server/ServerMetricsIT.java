@@ -97,7 +97,7 @@ class ServerMetricsIT {
 
     @Test
     void alarmsOfTheManualNameExistingMetrics() throws IOException {
-        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/OPERATIONS.md"));
+        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/operations/OPERATIONS.md"));
         Set<String> named = Pattern.compile("raftkit_[a-z_]+")
                 .matcher(page)
                 .results()
@@ -151,7 +151,7 @@ class ServerMetricsIT {
     @Test
     @Tag("full")
     void promtoolAcceptsTheAlarmsOfTheManual(@TempDir Path directory) throws Exception {
-        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/OPERATIONS.md"));
+        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/operations/OPERATIONS.md"));
         String section = page.substring(page.indexOf("## Alarms")).split("\n#", 2)[0];
         List<String> rules = ALARM.matcher(section)
                 .results()

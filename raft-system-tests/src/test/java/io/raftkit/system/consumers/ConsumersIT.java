@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Applications work at both ends of each range in docs/COMPATIBILITY.md, and fail with an explanation outside them.
+ * Applications work at both ends of each range in docs/reference/COMPATIBILITY.md, and fail with an explanation outside them.
  *
  * <p>Each application is built with the packaged modules. It starts three nodes over TCP, commits, takes snapshots, and
  * restarts with TLS. The POMs and the output stay in {@code target/consumers}.
@@ -154,7 +154,7 @@ class ConsumersIT {
     @Test
     void optionsOfTheManualEndAllWarningsOfTheJdk() throws Exception {
         assumeTrue(Runtime.version().feature() >= 24, "older JDKs do not warn");
-        String manual = Files.readString(SeparateMaven.ROOT.resolve("docs/COMPATIBILITY.md"));
+        String manual = Files.readString(SeparateMaven.ROOT.resolve("docs/reference/COMPATIBILITY.md"));
         Matcher command =
                 Pattern.compile("\njava (--enable-native-access.*) -jar ").matcher(manual);
         assertThat(command.find()).isTrue();

@@ -83,7 +83,7 @@ class ModulePathIT {
     @Test
     @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
     void epollWorksWithTheFlagsOfTheManual() throws Exception {
-        String manual = Files.readString(SeparateMaven.ROOT.resolve("docs/COMPATIBILITY.md"));
+        String manual = Files.readString(SeparateMaven.ROOT.resolve("docs/reference/COMPATIBILITY.md"));
         Matcher modules = Pattern.compile("\n\\| epoll[^|]*\\| `([^`]+)`").matcher(manual);
         Matcher access = Pattern.compile("`(--enable-native-access=io[^`]+)`").matcher(manual);
         assertThat(modules.find()).isTrue();

@@ -76,7 +76,7 @@ record Project(String name, String parent, List<String> managed, List<String> de
 
     private static String exclusions() {
         try {
-            String manual = Files.readString(SeparateMaven.ROOT.resolve("docs/USING.md"));
+            String manual = Files.readString(SeparateMaven.ROOT.resolve("docs/guides/USING.md"));
             return manual.replaceFirst("(?s).*(<exclusions>.*</exclusions>).*", "$1");
         } catch (IOException e) {
             throw new UncheckedIOException(e);

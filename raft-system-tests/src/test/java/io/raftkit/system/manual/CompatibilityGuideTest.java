@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class CompatibilityGuideTest {
     @Test
     void errorsNameTheRangesOfTheTable() throws IOException {
-        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/COMPATIBILITY.md"));
+        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/reference/COMPATIBILITY.md"));
 
         for (Library library : Library.values()) {
             assertThat(page).contains("| " + library.title() + " | " + library.range() + " |");

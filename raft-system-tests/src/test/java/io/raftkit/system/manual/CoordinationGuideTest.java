@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The examples in {@code docs/COORDINATION.md} are those that this class has compiled. */
+/** The examples in {@code docs/guides/COORDINATION.md} are those that this class has compiled. */
 class CoordinationGuideTest {
     private static final Pattern EXAMPLE = Pattern.compile("(?s)```java\n(.*?)```");
 
@@ -94,7 +94,7 @@ class CoordinationGuideTest {
     void examplesCompileAsPrinted() throws IOException {
         String compiled = withoutSpaces(Files.readString(
                 Path.of("src/test/java", CoordinationGuideTest.class.getName().replace('.', '/') + ".java")));
-        List<String> printed = EXAMPLE.matcher(Files.readString(Path.of("../docs/COORDINATION.md")))
+        List<String> printed = EXAMPLE.matcher(Files.readString(Path.of("../docs/guides/COORDINATION.md")))
                 .results()
                 .map(example -> withoutSpaces(example.group(1)))
                 .toList();

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The listings in {@code docs/DAGGER.md} are compiled, and the modules that it names exist. */
+/** The listings in {@code docs/guides/DAGGER.md} are compiled, and the modules that it names exist. */
 class DaggerGuideTest {
-    private static final Path PAGE = Path.of("../docs/DAGGER.md");
+    private static final Path PAGE = Path.of("../docs/guides/DAGGER.md");
     private static final Path EXAMPLES = Path.of("../raft-examples/src/main/java/io/raftkit/examples/dagger");
     private static final Pattern LISTING = Pattern.compile("(?s)```java\n(.*?)```");
     private static final Pattern MODULE = Pattern.compile("(?m)^\\| `(\\w+Module)` \\| `([\\w.]+)` \\|");

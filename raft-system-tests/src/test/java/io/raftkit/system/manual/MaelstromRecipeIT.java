@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script of docs/TESTING.md starts a node from another directory, as Maelstrom does. */
+/** The script of docs/guides/TESTING.md starts a node from another directory, as Maelstrom does. */
 @Tag("soak")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
 class MaelstromRecipeIT {
@@ -24,7 +24,7 @@ class MaelstromRecipeIT {
 
     @Test
     void nodeAnswersInit(@TempDir Path elsewhere) throws Exception {
-        String recipe = Files.readAllLines(PROJECT.resolve("docs/TESTING.md")).stream()
+        String recipe = Files.readAllLines(PROJECT.resolve("docs/guides/TESTING.md")).stream()
                 .filter(line -> line.contains("> node.sh"))
                 .findFirst()
                 .orElseThrow();

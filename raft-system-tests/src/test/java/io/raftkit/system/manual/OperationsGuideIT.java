@@ -50,7 +50,7 @@ class OperationsGuideIT {
     }
 
     private static List<String> commands(String name, int leastBlocks) throws IOException {
-        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/" + name));
+        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/operations/" + name));
         List<String> blocks =
                 COMMANDS.matcher(page).results().map(block -> block.group(1)).toList();
         assertThat(blocks).as(name).hasSizeGreaterThanOrEqualTo(leastBlocks);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The listings of docs/ADAPTERS.md, in a project outside the checkout that has only the installed modules. */
+/** The listings of docs/guides/ADAPTERS.md, in a project outside the checkout that has only the installed modules. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("full")
 @Tag("serial") // fills both cores
@@ -110,7 +110,7 @@ class OwnAdapterBenchmarkIT {
 
     /** The first listing in this language after a heading of the guide. */
     private static String listing(String heading, String language) throws IOException {
-        String guide = Files.readString(ROOT.resolve("docs/ADAPTERS.md"));
+        String guide = Files.readString(ROOT.resolve("docs/guides/ADAPTERS.md"));
         Matcher listing = Pattern.compile("(?s)```" + language + "\n(.*?)```").matcher(guide);
         assertThat(listing.find(guide.indexOf(heading))).isTrue();
         return listing.group(1);

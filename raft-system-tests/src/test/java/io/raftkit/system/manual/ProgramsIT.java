@@ -81,10 +81,10 @@ class ProgramsIT {
     @Test
     void manualHasNoOtherPrograms() throws IOException {
         List<String> programs = new ArrayList<>();
-        try (Stream<Path> pages = Files.list(Path.of("../docs"))) {
+        try (Stream<Path> pages = Files.walk(Path.of("../docs"))) {
             for (Path page :
                     pages.filter(each -> each.toString().endsWith(".md")).toList()) {
-                listings("docs/" + page.getFileName(), "void main(")
+                listings(page.subpath(1, page.getNameCount()).toString(), "void main(")
                         .forEach(code ->
                                 programs.add(code.replaceFirst("(?s).*public (?:final )?class (\\w+).*", "$1")));
             }
@@ -133,7 +133,7 @@ class ProgramsIT {
     @Test
     void clientAddsToTheCounter() throws Exception {
         Path project = compile("client", "CounterServer", example("CounterServer"));
-        compile("client", "CounterClient", listing("docs/CLIENTS.md", "class CounterClient"));
+        compile("client", "CounterClient", listing("docs/guides/CLIENTS.md", "class CounterClient"));
         String port = ":" + LoopbackPorts.next();
         start(
                         project,
@@ -151,8 +151,8 @@ class ProgramsIT {
 
     @Test
     void administratorAddsAMember() throws Exception {
-        Path project =
-                compile("admin", "CounterAdministrator", listing("docs/CLIENTS.md", "class CounterAdministrator"));
+        Path project = compile(
+                "admin", "CounterAdministrator", listing("docs/guides/CLIENTS.md", "class CounterAdministrator"));
         writeCertificates(project);
         String token = "the-token-of-this-test";
         try (RaftServer server = RaftServer.builder()
@@ -178,7 +178,7 @@ class ProgramsIT {
 
     /** Follows "Combine modules" with Maven, so that the dependencies and the processor are tested too. */
     private Path buildWithModules() throws Exception {
-        String page = "docs/USING.md";
+        String page = "docs/guides/USING.md";
         Path project = directory.resolve("modules");
         String modules = String.join(
                 "</artifactId></dependency><dependency><groupId>io.raftkit</groupId><artifactId>",
@@ -188,7 +188,7 @@ class ProgramsIT {
         String compiler = "<artifactId>maven-compiler-plugin</artifactId>";
         SeparateMaven.write(
                 project.resolve("pom.xml"),
-                listing("docs/TUTORIAL.md", "<project")
+                listing("docs/guides/TUTORIAL.md", "<project")
                         .replace("raft-server", modules)
                         .replace(compiler, compiler + listing(page, "dagger-compiler")));
         SeparateMaven.write(project.resolve("src/main/java/Counter.java"), example("Counter"));
@@ -204,7 +204,7 @@ class ProgramsIT {
 
     /** Starts the body of a main method that leaves its state machine and certificates to the reader. */
     private void startExcerpt(String page) throws Exception {
-        String body = listing("docs/" + page + ".md", "RaftServer server =")
+        String body = listing("docs/guides/" + page + ".md", "RaftServer server =")
                 .replace("new Bank()", "new Counter()")
                 .replace("new Orders(group.id())", "new Counter()");
         Path project = compile(page, "Main", """

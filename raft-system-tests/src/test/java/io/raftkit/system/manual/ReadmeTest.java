@@ -30,7 +30,7 @@ class ReadmeTest {
         String source = source("src/main/java/io/raftkit/examples/quickstart/" + name + ".java");
         String withoutPackage = source.substring(source.indexOf("\n\n") + 2);
 
-        assertThat(Files.readString(module().resolveSibling("docs/CLIENTS.md")))
+        assertThat(Files.readString(module().resolveSibling("docs/guides/CLIENTS.md")))
                 .contains("```java\n" + withoutPackage + "```\n");
     }
 
@@ -39,7 +39,7 @@ class ReadmeTest {
         String source = source("src/test/java/io/raftkit/examples/filelog/FileLogTest.java");
         String type = source.substring(source.indexOf("\nclass ") + 1).strip();
 
-        assertThat(Files.readString(module().resolveSibling("docs/ADAPTERS.md")))
+        assertThat(Files.readString(module().resolveSibling("docs/guides/ADAPTERS.md")))
                 .contains(type);
     }
 

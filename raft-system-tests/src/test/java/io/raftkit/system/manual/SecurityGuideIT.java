@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Runs the recipe of docs/SECURITY.md, and servers with its files and flags. */
+/** Runs the recipe of docs/operations/SECURITY.md, and servers with its files and flags. */
 @Tag("full")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh and openssl")
 class SecurityGuideIT {
@@ -59,7 +59,7 @@ class SecurityGuideIT {
     };
 
     private static String block(int number) throws IOException {
-        return Files.readString(Path.of("../docs/SECURITY.md")).split("```", -1)[2 * number - 1];
+        return Files.readString(Path.of("../docs/operations/SECURITY.md")).split("```", -1)[2 * number - 1];
     }
 
     @BeforeEach

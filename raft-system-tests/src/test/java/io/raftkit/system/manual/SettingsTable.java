@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A section of docs/SETTINGS.md, which can be compared with the record that holds its settings. */
+/** A section of docs/reference/SETTINGS.md, which can be compared with the record that holds its settings. */
 final class SettingsTable {
     private static final Pattern NAME = Pattern.compile("`(\\w+)`");
     private static final Pattern REFUSED = Pattern.compile(".* but must be (.*?)(?:, .+)?");
@@ -38,7 +38,7 @@ final class SettingsTable {
 
     /** Reads the section with this heading. A row names one or more settings, then their default and range. */
     SettingsTable(String heading) throws IOException {
-        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/SETTINGS.md"));
+        String page = Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/reference/SETTINGS.md"));
         int start = page.indexOf("\n## " + heading + "\n");
         assertThat(start).as("the section %s", heading).isNotNegative();
         section = page.substring(start + 1).split("\n## ", 2)[0];

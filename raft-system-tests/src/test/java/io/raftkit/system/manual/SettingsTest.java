@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The page docs/SETTINGS.md has every setting of the code and no other, with its default. Builders have no getters, so
+ * The page docs/reference/SETTINGS.md has every setting of the code and no other, with its default. Builders have no getters, so
  * their defaults are read from their fields.
  */
 class SettingsTest {

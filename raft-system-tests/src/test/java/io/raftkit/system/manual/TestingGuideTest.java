@@ -28,7 +28,7 @@ class TestingGuideTest {
         String example = source.substring(source.lastIndexOf("\nimport ") + 1);
         example = example.substring(example.indexOf("\n\n")).strip();
 
-        assertThat(Files.readString(module.resolveSibling("docs").resolve(page)))
+        assertThat(Files.readString(module.resolveSibling("docs/guides").resolve(page)))
                 .contains(example);
     }
 
@@ -36,7 +36,7 @@ class TestingGuideTest {
     @Test
     void listingsOfLinearizabilityArePartsOfTheCompiledExamples() throws IOException {
         Path root = Path.of("").toAbsolutePath().resolve("..");
-        String page = Files.readString(root.resolve("docs/LINEARIZABILITY.md"));
+        String page = Files.readString(root.resolve("docs/guides/LINEARIZABILITY.md"));
         StringBuilder sources = new StringBuilder();
         for (String name : List.of("AccountsTest", "RecordedClientsIT")) {
             String file = "raft-examples/src/test/java/io/raftkit/examples/accounts/" + name + ".java";
@@ -51,7 +51,7 @@ class TestingGuideTest {
 
     @Test
     void listingsOfTimersArePartsOfTheJobQueue() throws IOException {
-        String page = Files.readString(Path.of("../docs/TIMERS.md"));
+        String page = Files.readString(Path.of("../docs/guides/TIMERS.md"));
         String source =
                 Files.readString(Path.of("../raft-examples/src/main/java/io/raftkit/examples/jobs/JobQueue.java"));
 

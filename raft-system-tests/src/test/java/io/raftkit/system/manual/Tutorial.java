@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** The files and commands of docs/TUTORIAL.md. */
+/** The files and commands of docs/guides/TUTORIAL.md. */
 final class Tutorial {
     /** A file's name in bold, then its text as a block of code. */
     private static final Pattern FILE = Pattern.compile("(?s)\n\\*\\*`([^`]+)`\\*\\*[^`]*?\n\n```\\w+\n(.*?\n)```\n");
@@ -42,6 +42,6 @@ final class Tutorial {
     }
 
     private static String page() throws IOException {
-        return Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/TUTORIAL.md"));
+        return Files.readString(Path.of("").toAbsolutePath().resolveSibling("docs/guides/TUTORIAL.md"));
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/TUTORIAL.md in one shell, with the packaged modules and nothing else of ours. Only the ports differ from
+ * Follows docs/guides/TUTORIAL.md in one shell, with the packaged modules and nothing else of ours. Only the ports differ from
  * the page.
  */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** "Test an upgrade" of docs/TESTING.md. */
+/** "Test an upgrade" of docs/guides/TESTING.md. */
 @Tag("full")
 class UpgradeGuideTest {
     abstract static class Balance<C> extends DeclaredStateMachine<C, String, Long, Long> {
@@ -99,7 +99,7 @@ class UpgradeGuideTest {
 
     @Test
     void thePageShowsThisCode() throws IOException {
-        String page = Files.readString(Path.of("../docs/TESTING.md"));
+        String page = Files.readString(Path.of("../docs/guides/TESTING.md"));
         int start = page.indexOf("var first");
 
         assertThat(Files.readString(Path.of("src/test/java/io/raftkit/system/manual/UpgradeGuideTest.java")))

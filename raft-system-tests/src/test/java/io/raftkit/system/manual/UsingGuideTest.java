@@ -12,13 +12,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table of events in {@code docs/USING.md} is complete. */
+/** The table of events in {@code docs/guides/USING.md} is complete. */
 class UsingGuideTest {
     private static final Pattern NAME = Pattern.compile("`(\\w+)`");
 
     @Test
     void tableNamesEveryEventOfAListener() throws IOException {
-        List<String> printed = Files.readAllLines(Path.of("../docs/USING.md")).stream()
+        List<String> printed = Files.readAllLines(Path.of("../docs/guides/USING.md")).stream()
                 .dropWhile(line -> !line.equals("| method | event |"))
                 .takeWhile(line -> line.startsWith("|"))
                 .flatMap(row -> NAME.matcher(row.split("\\|", -1)[1]).results())

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The recipes of docs/VERSIONS.md. */
+/** The recipes of docs/guides/VERSIONS.md. */
 @Tag("full")
 class VersionsGuideTest {
     private static final Protocol<Buy, String, Long> PROTOCOL =
@@ -116,7 +116,7 @@ class VersionsGuideTest {
 
     @Test
     void thePageShowsThisCode() throws IOException {
-        String page = Files.readString(Path.of("../docs/VERSIONS.md"));
+        String page = Files.readString(Path.of("../docs/guides/VERSIONS.md"));
         int start = page.indexOf("var released");
 
         assertThat(Files.readString(Path.of("src/test/java/io/raftkit/system/manual/VersionsGuideTest.java")))

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The choice of cells, and the table in the manual. */
 @Tag("full")
 class MatrixTest {
-    private static final Path PAGE = Path.of("../docs/USING.md");
+    private static final Path PAGE = Path.of("../docs/guides/USING.md");
     private static final String HEADER = "| state | log | snapshots | result |";
 
     /** The words of the table's conditions. A shipped durable store stands for all durable ones. */

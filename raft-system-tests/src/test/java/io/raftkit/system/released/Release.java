@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A row of the table of releases in {@code docs/UPGRADING.md}. */
+/** A row of the table of releases in {@code docs/operations/UPGRADING.md}. */
 public record Release(String version) {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+\\.\\d+\\.\\d+) \\| `\\p{XDigit}+` \\|");
 
     /** All releases, the oldest first. */
     public static List<Release> all() throws IOException {
-        List<Release> all = ROW.matcher(Files.readString(Path.of("../docs/UPGRADING.md")))
+        List<Release> all = ROW.matcher(Files.readString(Path.of("../docs/operations/UPGRADING.md")))
                 .results()
                 .map(row -> new Release(row.group(1)))
                 .toList();

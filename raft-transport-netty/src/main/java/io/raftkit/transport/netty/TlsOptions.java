@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The certificate of a server must contain its node id as a DNS name in the SAN extension, exactly:
  * {@code subjectAltName=DNS:n1}. A connection is refused if the other side's certificate does not contain the node id
- * that it claims, or is not signed by a trusted authority. docs/SECURITY.md shows how to create certificates.
+ * that it claims, or is not signed by a trusted authority. docs/operations/SECURITY.md shows how to create certificates.
  */
 public final class TlsOptions {
     private static final Duration DEFAULT_RELOAD_PERIOD = Duration.ofSeconds(30);

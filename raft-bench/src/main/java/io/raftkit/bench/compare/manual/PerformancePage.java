@@ -20,7 +20,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Fills the template of {@code docs/PERFORMANCE.md}. In it, {@code {{NAME}}} stands for a table or a fact about the
+ * Fills the template of {@code docs/reference/PERFORMANCE.md}. In it, {@code {{NAME}}} stands for a table or a fact about the
  * machine, and {@code {{NAME.command}}} for the command of a {@link Section}.
  */
 public final class PerformancePage {
@@ -148,7 +148,7 @@ public final class PerformancePage {
         if (!figures.find()) {
             throw new UsageException(readme + " lacks the lines <!-- figures --> and <!-- end of figures -->");
         }
-        writeTo(root.resolve("docs"));
+        writeTo(root.resolve("docs/reference"));
         Files.writeString(
                 readme, figures.replaceFirst(Matcher.quoteReplacement("\n\n" + fill("README.template") + "\n")));
     }

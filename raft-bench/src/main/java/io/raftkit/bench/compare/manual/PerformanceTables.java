@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The tables of {@code docs/PERFORMANCE.md} and the README, from the results of the sections. */
+/** The tables of {@code docs/reference/PERFORMANCE.md} and the README, from the results of the sections. */
 final class PerformanceTables {
     private static final String OWN = "raftkit";
     private static final List<Integer> CONCURRENT = List.of(1, 64, 1024);

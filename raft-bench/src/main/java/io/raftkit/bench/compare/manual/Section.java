@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A command that {@code performance} runs, usually for {@code docs/PERFORMANCE.md}.
+ * A command that {@code performance} runs, usually for {@code docs/reference/PERFORMANCE.md}.
  *
  * @param name in the option {@code --sections} and in the page's template
  * @param command the subcommand with its arguments

@@ -1,4 +1,4 @@
-/** Measures the sections of {@code docs/PERFORMANCE.md}, and writes that page. */
+/** Measures the sections of {@code docs/reference/PERFORMANCE.md}, and writes that page. */
 @NullMarked
 package io.raftkit.bench.compare.manual;
 

@@ -95,10 +95,10 @@ class PerformancePageTest {
     }
 
     private String publish() throws IOException {
-        Files.createDirectories(root.resolve("docs"));
+        Files.createDirectories(root.resolve("docs/reference"));
         Files.writeString(root.resolve("README.md"), "before\n<!-- figures -->\nold\n<!-- end of figures -->\nafter\n");
         new PerformancePage(Section.ALL, results()).publish(root);
-        return Files.readString(root.resolve("docs/PERFORMANCE.md"));
+        return Files.readString(root.resolve("docs/reference/PERFORMANCE.md"));
     }
 
     @Test
@@ -124,7 +124,7 @@ class PerformancePageTest {
                 .endsWith("<!-- end of figures -->\nafter\n");
         assertThat(DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
-                        .parse(root.resolve("docs/performance.svg").toFile())
+                        .parse(root.resolve("docs/reference/performance.svg").toFile())
                         .getElementsByTagName("polyline")
                         .getLength())
                 .isEqualTo(section("writes").contenders().size());

@@ -1,4 +1,4 @@
-/** Internal: the bytes of one node's log in headers and batches. {@code docs/FORMATS.md} describes them. */
+/** Internal: the bytes of one node's log in headers and batches. {@code docs/internals/FORMATS.md} describes them. */
 @NullMarked
 package io.raftkit.storage.mapdb.format;
 

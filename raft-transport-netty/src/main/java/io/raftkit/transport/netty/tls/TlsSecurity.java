@@ -94,7 +94,7 @@ public final class TlsSecurity implements ConnectionSecurity, RiskSource {
         }
         return Optional.of("its certificate could be a client's: add " + dialled.getHostString()
                 + " to the names in the servers' certificates, or give the clients an authority of their own, or only"
-                + " the use clientAuth (docs/SECURITY.md)");
+                + " the use clientAuth (docs/operations/SECURITY.md)");
     }
 
     /** A trust manager of the application may refuse every certificate outside a handshake, which proves nothing. */
