@@ -76,7 +76,8 @@ class ReleasedTestsIT {
         ProcessBuilder junit = OtherJvm.of(
                 classPath(release.build(), module),
                 "-ea",
-                "-Dio.raftkit.showRouteFailures=true", // reopens a closed hole, on which a test relies
+                // Reopens a hole that 0.4.0 has closed, and on which earlier tests rely.
+                "-Dio.raftkit.showRouteFailures=" + release.version().matches("0\\.[123]\\..*"),
                 ConsoleLauncher.class.getName(),
                 "execute",
                 "--disable-ansi-colors",
