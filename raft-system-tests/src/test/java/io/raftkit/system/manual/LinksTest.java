@@ -20,6 +20,20 @@ class LinksTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern URL = Pattern.compile("[a-z]+:.*");
+    private static final Pattern PAGE_PATH = Pattern.compile("docs/([\\w/-]+\\.md)");
+    private static final Path DOCS = Path.of("../docs");
+
+    /** Released messages print these names directly below {@code docs/}, so the files must stay. */
+    private static final List<String> REDIRECTS = List.of(
+            "BENCHMARKS.md",
+            "COMPATIBILITY.md",
+            "MEMBERS.md",
+            "PERFORMANCE.md",
+            "RECOVERY.md",
+            "SECURITY.md",
+            "SETTINGS.md",
+            "SPRING.md",
+            "TESTING.md");
 
     @Test
     void everyRelativeLinkLeadsSomewhere() throws IOException {
@@ -44,19 +58,51 @@ class LinksTest {
     }
 
     @Test
-    void everyPageOfTheManualIsLinkedFromTheReadme() throws IOException {
-        Path root = Path.of("").toAbsolutePath().resolve("..");
+    void readmeLeadsToBothIndexes() throws IOException {
+        assertThat(linkedFrom(Path.of("../README.md"))).contains("docs/README.md");
+        assertThat(linkedFrom(DOCS.resolve("README.md"))).contains("adr/README.md");
+    }
 
-        assertThat(linkedFrom(root.resolve("README.md")))
-                .contains("docs/adr/README.md")
-                .containsAll(namesOfPages(root.resolve("docs"), "docs/"));
+    @Test
+    void everyPageOfTheManualIsInTheIndex() throws IOException {
+        List<String> pages = new ArrayList<>();
+        for (String folder : List.of("guides", "operations", "reference", "internals")) {
+            pages.addAll(namesOfPages(DOCS.resolve(folder), folder + "/"));
+        }
+
+        assertThat(pages).hasSizeGreaterThan(20).isSubsetOf(linkedFrom(DOCS.resolve("README.md")));
+    }
+
+    @Test
+    void pathsInReleasedMessagesRedirectToTheirPages() throws IOException {
+        assertThat(namesOfPages(DOCS, "")).containsExactlyInAnyOrderElementsOf(REDIRECTS);
+        for (String name : REDIRECTS) {
+            assertThat(linkedFrom(DOCS.resolve(name)))
+                    .singleElement()
+                    .asString()
+                    .endsWith("/" + name);
+        }
+    }
+
+    @Test
+    void everyPageNamedInAMainSourceExists() throws IOException {
+        int paths = 0;
+        for (Path source : mainSources()) {
+            for (String page : matches(PAGE_PATH, source)) {
+                paths++;
+                assertThat(DOCS.resolve(page)).as("named in %s", source).isRegularFile();
+            }
+        }
+        assertThat(paths).as("paths").isGreaterThan(20);
     }
 
     @Test
     void everyDecisionIsInTheIndex() throws IOException {
         Path decisions = Path.of("").toAbsolutePath().resolveSibling("docs/adr");
 
-        assertThat(linkedFrom(decisions.resolve("README.md"))).containsAll(namesOfPages(decisions, ""));
+        assertThat(namesOfPages(decisions, ""))
+                .hasSizeGreaterThan(20)
+                .isSubsetOf(linkedFrom(decisions.resolve("README.md")));
     }
 
     private static List<String> linkedFrom(Path page) throws IOException {
@@ -65,12 +111,24 @@ class LinksTest {
 
     private static List<String> namesOfPages(Path folder, String prefix) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
-            List<String> names = files.map(file -> prefix + folder.relativize(file))
+            return files.map(file -> prefix + folder.relativize(file))
                     .filter(name -> name.endsWith(".md") && !name.endsWith("README.md"))
                     .toList();
-            assertThat(names).as("pages in %s", folder).hasSizeGreaterThan(20);
-            return names;
         }
+    }
+
+    private static List<Path> mainSources() throws IOException {
+        List<Path> sources = new ArrayList<>();
+        try (Stream<Path> modules = Files.list(Path.of(".."))) {
+            for (Path folder : modules.map(module -> module.resolve("src/main/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
+                try (Stream<Path> files = Files.walk(folder)) {
+                    files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
+                }
+            }
+        }
+        return sources;
     }
 
     private static List<Path> pages(Path root) throws IOException {
