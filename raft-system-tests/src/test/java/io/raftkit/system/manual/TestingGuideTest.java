@@ -40,7 +40,7 @@ class TestingGuideTest {
         StringBuilder sources = new StringBuilder();
         for (String name : List.of("AccountsTest", "RecordedClientsIT")) {
             String file = "raft-examples/src/test/java/io/raftkit/examples/accounts/" + name + ".java";
-            assertThat(page).contains("(../" + file + ")");
+            assertThat(page).contains("(../../" + file + ")");
             sources.append(withoutIndentation(Files.readString(root.resolve(file))));
         }
 
