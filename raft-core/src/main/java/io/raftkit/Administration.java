@@ -28,15 +28,16 @@ public interface Administration {
      * configuration is allowed, because the leader takes safe steps: new voters are observers until they have caught
      * up, and if more than one voter changes, the cluster passes through a joint configuration.
      *
-     * <p>The future completes with the index of the new configuration once that is committed. It fails with {@code
-     * NotLeaderException} if no leader is known; {@code ConfigurationConflictException} if the present configuration is
-     * not the expected one, or another change is in progress; {@code UnreachableException} if a new voter does not
-     * catch up; {@code InvalidRequestException}; and {@code OutcomeUnknownException} if the leader changes meanwhile,
-     * or has not answered a forwarded request within {@code requestTimeout}.
+     * <p>The future completes with the index of the new configuration once that is committed. It fails with
+     * {@code NotLeaderException} if no leader is known; {@code ConfigurationConflictException} if the current
+     * configuration is not the expected one, or another change is in progress; {@code UnreachableException} if a new
+     * voter does not catch up; {@code InvalidRequestException}; and {@code OutcomeUnknownException} if the leader
+     * changes meanwhile, or has not answered a forwarded request within {@code requestTimeout}.
      *
      * @param target the new members and lease
-     * @param expectedConfigurationIndex the {@link NodeStatus#configurationIndex} of the configuration that {@code
-     *     target} was derived from. It still counts as the present one if only its levels have risen since
+     * @param expectedConfigurationIndex the {@link NodeStatus#configurationIndex} of the configuration that
+     *     {@code target} was derived from. The index stays valid if later configurations have only raised the feature
+     *     level or application version
      */
     CompletableFuture<Long> changeMembership(Configuration target, long expectedConfigurationIndex);
 
@@ -57,12 +58,12 @@ public interface Administration {
      * an election timeout has passed.
      *
      * <p>The future completes when the leader no longer leads. It fails with {@code UnreachableException} if the target
-     * has not taken over within an election timeout; then the leader continues. It also fails with {@code
-     * NotLeaderException}, and with {@code InvalidRequestException} if the target is not a voter.
+     * has not taken over within an election timeout; then the leader continues. It also fails with
+     * {@code NotLeaderException}, and with {@code InvalidRequestException} if the target is not a voter.
      *
      * <p>A transfer also fails if the target's state machine is more than two election timeouts behind its log, for
-     * example while it restores a large snapshot. If such a node wins an election, it hands over to one that is not
-     * behind.
+     * example while it restores a large snapshot. If such a node wins an election, it transfers leadership to a voter
+     * that is not behind.
      */
     CompletableFuture<Void> transferLeadership(NodeId target);
 

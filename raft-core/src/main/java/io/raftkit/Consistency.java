@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 
-/** How fresh the state must be that answers a query. Every node serves all of them, learners included. */
+/** The freshness that a query requires of the state. Every node, including a learner, supports all levels. */
 public final class Consistency {
     /**
      * Linearizable: the state contains every write acknowledged before the query. The leader confirms its leadership by
@@ -19,7 +19,7 @@ public final class Consistency {
      */
     public static final Consistency LEASE = new Consistency("lease", Kind.LEASE_READ, 0);
 
-    /** The present state of this node, without any message. It may be arbitrarily old. */
+    /** Reads the current state of this node without contacting other nodes. The state may be arbitrarily stale. */
     public static final Consistency LOCAL = new Consistency("local", Kind.MIN_INDEX, 0);
 
     private static final String AT_LEAST = "at least ";
@@ -59,9 +59,9 @@ public final class Consistency {
     }
 
     /**
-     * The state has applied the entry at {@code index}, without any message. With the index from {@link
-     * RaftNode#apply}, a client reads its own writes at any node. If the node has not applied that entry yet, the query
-     * waits; after {@code requestTimeout}, it fails with {@code ReadTimeoutException}.
+     * Reads from a state that has applied the entry at {@code index}, without contacting other nodes. With the index
+     * from {@link RaftNode#apply}, a client reads its own writes at any node. If the node has not applied that entry
+     * yet, the query waits; after {@code requestTimeout}, it fails with {@code ReadTimeoutException}.
      *
      * @throws IllegalArgumentException if {@code index} is negative
      */

@@ -30,10 +30,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets up one group of a {@link RaftHost}. Required: a state machine, and for a new replica, {@link #members} or {@link
- * #join}. Settings that are not described here are those of {@link RaftNodeBuilder}.
+ * Sets up one group of a {@link RaftHost}. Required: a state machine, and for a new replica, {@link #members} or
+ * {@link #join}. Settings that are not described here are those of {@link RaftNodeBuilder}.
  *
- * <p>There is no {@code nonBlocking()}: a state machine that broke that promise would stop all groups.
+ * <p>There is no {@code nonBlocking()} setting, because groups share an event loop: one state machine that blocked that
+ * loop would stop all groups.
  */
 public final class GroupBuilder {
     private final RaftHost host;
@@ -46,7 +47,7 @@ public final class GroupBuilder {
     private GroupPlan.@Nullable Source<SnapshotStore> snapshots;
     private @Nullable Runnable onRemoval;
 
-    /** Whether the host's {@code groups(..)} has set the stores, and so can create them again. */
+    /** Whether the stores come from the host's {@code groups(..)} callback, which can create new instances of them. */
     private boolean hasStoresOfSetup;
 
     private boolean isOfSetup;
@@ -72,7 +73,7 @@ public final class GroupBuilder {
         return members(Stream.of(endpoints).map(Endpoint::parse).toList());
     }
 
-    /** The first members of a new group, this host included. A stored replica knows its members. */
+    /** The initial members of a new group, including this host. Not needed to restart an existing replica. */
     public GroupBuilder members(Collection<Endpoint> endpoints) {
         members = new FirstMembers(List.copyOf(endpoints), null);
         return this;
@@ -108,9 +109,10 @@ public final class GroupBuilder {
     }
 
     /**
-     * A log of the group's own in place of the shared one, such as that of a lone node. Set it at every start. The node
-     * closes it. After the replica is removed, a new one that joins or moves here empties this log, and a new group
-     * refuses it: see {@link #onRemoval}.
+     * Gives the group a separate log instead of the host's shared log, for example the log of a former standalone node.
+     * Set the log at every start. The node closes the log, but removing the replica does not delete it: see
+     * {@link #onRemoval}. If data is left over, a later replica that joins or moves here clears the log, whereas
+     * creating a new group on that log fails.
      */
     public GroupBuilder log(LogStore value) {
         log = new GroupPlan.Given<>(value);
@@ -126,9 +128,9 @@ public final class GroupBuilder {
     }
 
     /**
-     * Deletes the data of the group's stores outside the host's directory, such as tables. Runs when the replica has
-     * been removed or has moved away, after its stores are closed and before the group can be created again. It is not
-     * repeated after an exception or a crash.
+     * Sets a callback that deletes the data of the group's stores outside the host's directory, such as database
+     * tables. Runs when the replica has been removed or has moved away, after its stores are closed and before the
+     * group can be created again. The callback is not repeated after an exception or a crash.
      */
     public GroupBuilder onRemoval(Runnable deletion) {
         onRemoval = deletion;
@@ -213,15 +215,17 @@ public final class GroupBuilder {
     }
 
     /**
-     * See {@link RaftNodeBuilder#holdVersion}. While the host's other groups hold the same version, a new group begins
-     * with their active version, and also waits for a confirmation.
+     * See {@link RaftNodeBuilder#holdVersion}. If the host's other groups are holding back the same version, a new
+     * group starts with their active version, and also waits for confirmation.
      */
     public GroupBuilder holdVersion(boolean value) {
         node.holdVersion(value);
         return this;
     }
 
-    /** See {@link RaftNodeBuilder#checkpointTimeout}. When the host closes, the time runs for all groups at once. */
+    /**
+     * See {@link RaftNodeBuilder#checkpointTimeout}. When the host closes, the timeouts of all groups run concurrently.
+     */
     public GroupBuilder checkpointTimeout(Duration value) {
         node.checkpointTimeout(value);
         return this;
@@ -250,7 +254,7 @@ public final class GroupBuilder {
      *
      * @throws IllegalStateException if the group runs already, or a required setting is missing
      * @throws IllegalArgumentException if the host is not among the members, or a member is named twice
-     * @throws io.raftkit.error.StorageException if the stores of the group are damaged, or belong to another node
+     * @throws io.raftkit.error.StorageException if the stores of the group are corrupt, or belong to another node
      */
     public RaftNode start() {
         return host.start(plan());
@@ -260,13 +264,13 @@ public final class GroupBuilder {
      * Creates the replica from a backup, and starts its node as the only member of a new group, as {@link Restore}
      * describes. Other hosts {@link #join} it. If this fails, the host has no replica of the group.
      *
-     * <p>Under the same name, the new group supersedes the one that the backup is from, and clients that reach both
-     * choose the new one. For a trial, use another name or another deployment.
+     * <p>If the group name is unchanged, the restored group supersedes the original group: clients that reach both use
+     * the restored group. To test a backup, restore it under another group name or in another deployment.
      *
      * @param progress called repeatedly with the number of bytes written so far
-     * @throws IllegalStateException if the host has a replica of the group, or the group was given the object of a
-     *     store outside the host's {@code groups(..)}
-     * @throws IOException if the backup is damaged, or the snapshot cannot be written
+     * @throws IllegalStateException if the host has a replica of the group, or a store instance was set outside the
+     *     host's {@code groups(..)} callback
+     * @throws IOException if the backup is corrupt, or the snapshot cannot be written
      */
     public RaftNode restore(SnapshotStream backup, LongConsumer progress) throws IOException {
         try {

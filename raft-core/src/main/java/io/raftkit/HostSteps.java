@@ -19,7 +19,7 @@ import io.raftkit.model.NodeStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Reports the facts of a host, and passes each step of a job to the part that runs it. */
+/** The host's side of administrative jobs: reports the host's status, and dispatches each {@link Step}. */
 final class HostSteps extends LocalHost {
     private final RaftHost host;
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one {@link RaftNode} of each running group of a host, its failures, and the listeners that hear of them. */
+/** Tracks the {@link RaftNode} of each running group and the failures of a host, and notifies the host's listeners. */
 final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, DiskListener {
     private static final Logger LOG = LoggerFactory.getLogger(HostedNodes.class);
 
@@ -98,7 +98,7 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
     private boolean isIncompatible(GroupId group) {
         RaftNode node = nodes.get(group);
         if (node == null) {
-            return startFailures.get(group) instanceof InvalidRequestException; // from the check of its schemas
+            return startFailures.get(group) instanceof InvalidRequestException; // thrown by the schema check
         }
         Configuration configuration = node.status().configuration();
         Levels supported = new Levels(Levels.NEWEST, node.supportedLevels().application());
@@ -143,7 +143,7 @@ final class HostedNodes implements Replicas.Observer, SharedTransport.Listener, 
         try {
             listener.run();
         } catch (RuntimeException e) {
-            LOG.warn("a listener of a host has failed", e);
+            LOG.warn("a HostListener threw an exception, which is ignored", e);
         }
     }
 }

@@ -9,7 +9,10 @@ import io.raftkit.spi.SessionLink;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Access to one of several {@link StateMachines}. A {@link Session} puts the address on its commands itself. */
+/**
+ * Access to one of several {@link StateMachines}. A {@link Session} adds the state machine's name prefix to commands
+ * itself.
+ */
 final class NamedAccess implements RaftAccess {
     private final RaftAccess all;
     private final MachinePrefix address;

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The settings of a node that {@link RaftModule} provides. Every setting of {@link RaftNodeBuilder} is made by {@link
- * #with}:
+ * The settings of a node that {@link RaftModule} provides. Every setting of {@link RaftNodeBuilder} is made by
+ * {@link #with}:
  *
  * <pre>{@code
  * NodeOptions.of("n1", "n1=host1:7000", "n2=host2:7000", "n3=host3:7000")
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * @param id the id of the node, which must be one of the members
  * @param members all members of the cluster
  * @param config limits and timeouts
- * @param settings gets the builder last, so it overrides the other components and the bindings
+ * @param settings configures the builder last, so it overrides the other options and the Dagger bindings
  */
 public record NodeOptions(NodeId id, List<Endpoint> members, RaftConfig config, Consumer<RaftNodeBuilder> settings) {
     /** Options without further settings. */
@@ -47,7 +47,7 @@ public record NodeOptions(NodeId id, List<Endpoint> members, RaftConfig config, 
                 own.id(), all, RaftConfig.DEFAULTS, node -> node.join(own, others.toArray(Endpoint[]::new)));
     }
 
-    /** These options with further settings, which are made after the present ones. */
+    /** Returns these options with additional settings, which are applied after the existing settings. */
     public NodeOptions with(Consumer<RaftNodeBuilder> more) {
         return new NodeOptions(id, members, config, settings.andThen(more));
     }

@@ -5,7 +5,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A command that has its handle before it is sent, so that a caller can find out the outcome after its own crash.
+ * A command whose handle is available before the command is sent. A caller that stores the handle can find out the
+ * outcome even after a crash.
  *
  * <pre>{@code
  * PreparedCommand<Bytes> payment = session.prepare(command);
@@ -15,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
  * Bytes result = Session.ask(access, outbox.load(), Duration.ofSeconds(10)).get();     // after a restart
  * }</pre>
  *
- * <p>It is applied at most once, however often it is proposed or asked for. If neither happens, it has no effect and
- * holds up no other command.
+ * <p>The command is applied at most once, however often it is proposed or passed to {@link Session#ask}. A prepared
+ * command that is never used has no effect and delays no other command.
  *
  * @param <R> the type of the result
  */

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface RaftAccess {
     /**
-     * Queries the state machine, and also returns the index up to which the state had applied the log. {@link #events}
-     * after that index are those that the answer does not contain.
+     * Queries the state machine, and also returns the index up to which the state had applied the log. Pass that index
+     * to {@link #events} to receive exactly the events that happened after the answer.
      */
     CompletableFuture<Applied> read(Bytes query, Consistency consistency);
 
@@ -49,12 +49,14 @@ public interface RaftAccess {
      * longer has all those after {@code index}: read the state, and follow from there. Cancel the future to stop
      * waiting.
      *
-     * <p>A node that gets no further events fails the future with the reason of its health, within five election
-     * timeouts: with {@code NotLeaderException} if it is cut off or no member, otherwise with {@code
-     * UnreachableException}, for example if its state machine hangs. Ask again with the same index, there or elsewhere.
-     * With the system property {@code io.raftkit.patientEvents=true} at the node, the future keeps waiting instead.
+     * <p>If the node stops making progress, the future fails within five election timeouts, and the message is the
+     * reason from the node's health. It fails with {@code NotLeaderException} if the node is partitioned or not a
+     * member, otherwise with {@code UnreachableException}, for example if its state machine hangs. Ask again with the
+     * same index, at any node. With the system property {@code io.raftkit.patientEvents=true} at the node, the future
+     * keeps waiting instead.
      *
-     * <p>Of several {@link StateMachines}, these are the events of the first. For the others, see {@link #machine}.
+     * <p>With several {@link StateMachines}, this method returns the events of the first state machine. For the others,
+     * see {@link #machine}.
      */
     CompletableFuture<List<Published>> events(long index);
 

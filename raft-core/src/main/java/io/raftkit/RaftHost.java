@@ -120,7 +120,7 @@ public final class RaftHost implements AutoCloseable {
         return this;
     }
 
-    /** A group that cannot start does not keep the others from starting. */
+    /** Starts the stored groups. If one group fails to start, the others still start. */
     private void startStored() {
         Set<GroupId> stored = replicas.stored();
         for (GroupId group : stored) {
@@ -166,7 +166,7 @@ public final class RaftHost implements AutoCloseable {
     }
 
     private RaftNode nodeOf(Replica replica) {
-        return nodes.node(replica.group()).orElseGet(() -> new RaftNode(replica.node())); // it may be closed already
+        return nodes.node(replica.group()).orElseGet(() -> new RaftNode(replica.node())); // if already closed
     }
 
     /** The id of this host, and of each of its nodes. */
@@ -184,10 +184,10 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Begins to set up a group: a new one, or one that is {@linkplain #stored stored} and does not run. The builder
-     * has the settings that {@link RaftHostBuilder#groups} makes.
+     * Returns a builder for a new group, or for a {@linkplain #stored stored} group that is not running. The
+     * {@link RaftHostBuilder#groups} callback has already been applied to the builder.
      *
-     * @throws IllegalArgumentException if the name is no {@link GroupId}, or no file name on some system
+     * @throws IllegalArgumentException if the name is not a valid {@link GroupId}, or not a portable file name
      */
     public GroupBuilder group(String name) {
         return group(GroupId.of(name));
@@ -220,16 +220,16 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * The groups whose leaders count this host as a member, although it has no replica of them, as after the loss of
-     * its disk. Each has one failure less to spare until this host {@linkplain GroupBuilder#join joins} it again. A
-     * group appears here within ten election timeouts, and only while it has a leader.
+     * its disk. Each such group tolerates one failure fewer until this host {@linkplain GroupBuilder#join joins} it
+     * again. A group appears here within ten election timeouts, and only while it has a leader.
      */
     public Set<GroupId> missing() {
         return missing.groups();
     }
 
     /**
-     * The risks of the parts that all groups share, and one for each kind that groups have, which names the first of
-     * them. {@link RaftNode#risks} has all those of a group. Wakes no quiet group.
+     * Returns the risks of the shared components, and a summary of the groups' risks: one entry per kind, which lists
+     * the first affected groups. For all risks of one group, see {@link RaftNode#risks}. Does not wake idle groups.
      */
     public List<Risk> risks() {
         Map<GroupId, List<Risk>> ofGroups = new HashMap<>();
@@ -241,7 +241,7 @@ public final class RaftHost implements AutoCloseable {
                 ofGroups);
     }
 
-    /** Adds the risks of a part that this host does not know, such as a port, to {@link #risks}. */
+    /** Includes the risks of an external component, such as a client port, in {@link #risks}. */
     public void addRiskSource(RiskSource source) {
         riskSources.add(source);
     }
@@ -253,9 +253,9 @@ public final class RaftHost implements AutoCloseable {
 
     /**
      * The groups that this release cannot run: a later version is active in a group in which this host votes, or the
-     * schemas of a group have refused its start. Fail your readiness probe unless this is empty, so that a rollback
-     * stops before those groups lose their majority. Replicas that were created since the host's start do not count:
-     * a mistaken move or restore must not take a host out of service.
+     * group failed its schema check at startup. Fail your readiness probe unless this is empty, so that a rollback
+     * stops before those groups lose their majority. Replicas that were created since the host's start do not count: a
+     * mistaken move or restore must not take a host out of service.
      */
     public Set<GroupId> incompatible() {
         return nodes.incompatible();
@@ -290,23 +290,26 @@ public final class RaftHost implements AutoCloseable {
         clientPorts.advertise(address);
     }
 
-    /** The addresses that this host, and all its peers since its start, have {@linkplain #advertiseClientPort set}. */
+    /**
+     * The client addresses {@linkplain #advertiseClientPort advertised} by this host and by the peers it has had since
+     * it started.
+     */
     public List<Endpoint> clientPorts() {
         return clientPorts.all();
     }
 
-    /** Reports nodes that start and are closed, beginning with {@code started} for each that runs now. */
+    /** Adds a listener for nodes that start or are closed. Calls {@code started} immediately for each running node. */
     public void addListener(HostListener listener) {
         nodes.add(listener);
     }
 
-    /** Ends the reports to a listener. */
+    /** Removes a listener. */
     public void removeListener(HostListener listener) {
         nodes.remove(listener);
     }
 
     /**
-     * Closes the node of a group, and deletes its replica for good, with the snapshots and the state in the host's
+     * Closes the node of a group, and deletes its replica permanently, with the snapshots and the state in the host's
      * directory. The members of the group do not change: remove it on each host to delete the group.
      *
      * @throws IllegalArgumentException if the group has no replica on this host
@@ -318,12 +321,12 @@ public final class RaftHost implements AutoCloseable {
     /**
      * Moves this host's replica of a group to another host, whose application must {@linkplain RaftHostBuilder#groups
      * set up} the group. The target catches up, then takes this host's place among the members, and this host removes
-     * its replica. The leader's host drives this, so this host's disk may be full. Cancelling the future does not stop
-     * the move. The target may be {@linkplain #isDrained drained}.
+     * its replica. The leader's host coordinates the move, so it works even if this host's disk is full. Cancelling the
+     * future does not stop the move. The target may be {@linkplain #isDrained drained}.
      *
-     * <p>The future fails with {@code InvalidRequestException} if the group does not run here, or the target refuses
-     * or is a member already; {@code UnreachableException} if the target is silent for ten election timeouts; {@code
-     * OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The leader then
+     * <p>The future fails with {@code InvalidRequestException} if the group does not run here, or the target refuses or
+     * is a member already; {@code UnreachableException} if the target is silent for ten election timeouts;
+     * {@code OutcomeUnknownException} if the group makes no progress; and {@code NodeStoppedException}. The leader then
      * completes the move or undoes it. Call this again to continue, also after a restart.
      *
      * @throws IllegalArgumentException if the target is this host
@@ -333,12 +336,12 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * {@linkplain #move Moves} all replicas of this host, a few at a time, each to one of the targets that is no
-     * member of its group, or is an observer there. A target that refuses, such as a drained one, is skipped. From now
-     * on, this host is {@linkplain #isDrained drained}. If the future is cancelled, no further move begins.
+     * {@linkplain #move Moves} all replicas of this host, a few at a time, each to one of the targets that is not a
+     * member of the replica's group, or is an observer there. A target that refuses, such as a drained one, is skipped.
+     * From now on, this host is {@linkplain #isDrained drained}. If the future is cancelled, no further move begins.
      *
-     * <p>A move that fails does not stop the others. If replicas are left, the future fails with {@code
-     * OutcomeUnknownException}, which names them. Call this again to continue, also after a restart.
+     * <p>A move that fails does not stop the others. If replicas are left, the future fails with
+     * {@code OutcomeUnknownException}, which names them. Call this again to continue, also after a restart.
      *
      * @param targets other hosts; this one is ignored
      * @param progress called after each move, one call at a time
@@ -349,9 +352,9 @@ public final class RaftHost implements AutoCloseable {
     }
 
     /**
-     * Whether a drain has begun since the last {@link #undrain}; a host with a directory remembers that after a restart.
-     * It then takes over no leaders, and gets no replicas from drains and jobs. A group can still be created, joined or
-     * {@linkplain #move moved} here by name, which {@link #risks} reports.
+     * Whether a drain has begun since the last {@link #undrain}; a host with a directory remembers that after a
+     * restart. A drained host receives no leadership transfers, and no replicas from drains and jobs. A group can still
+     * be created, joined or {@linkplain #move moved} here explicitly, which {@link #risks} reports.
      */
     public boolean isDrained() {
         return placement.isDrained();

@@ -62,8 +62,8 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * The name that all hosts share, default {@code default}; hosts with another one cannot connect. A lone node can
-     * connect if its group has this name.
+     * The name shared by all hosts that work together; default {@code default}. Hosts with a different deployment name
+     * cannot connect. A standalone node can connect if its group has this name.
      */
     public RaftHostBuilder deployment(String name) {
         deployment = GroupId.of(name);
@@ -72,7 +72,7 @@ public final class RaftHostBuilder {
 
     /**
      * The rack or data centre of this host; default none. The jobs of {@code client.hosts()} and of the command line
-     * spread each group over the zones, so that with three of them, none has a majority.
+     * spread each group over the zones, so that with three zones, no single zone holds a majority.
      *
      * @param name 1 to 64 letters, digits, dots, dashes or underscores
      */
@@ -128,10 +128,11 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * The size of the entries that all groups keep in the shared log; default 384 MiB, at least 1 MiB. Its files take
-     * up to twice as much, plus three segments. Beyond it, the groups with the longest logs compact them. No write is
-     * refused, and no snapshot is taken that is larger than the log that it frees: a lasting excess is among the {@link
-     * RaftHost#risks}. Needs a log that reports its {@link SharedLog#entryBytes()}.
+     * Limits the total size of all groups' entries in the shared log; default 384 MiB, at least 1 MiB. The log files
+     * take up to twice this size, plus three segments. Above the limit, the groups with the longest logs compact them.
+     * The limit is soft: no write is refused, and no snapshot is taken that is larger than the log space it frees.
+     * {@link RaftHost#risks} reports a log that stays above the limit. Requires a log that implements
+     * {@link SharedLog#entryBytes()}.
      */
     public RaftHostBuilder maxLogBytes(long value) {
         if (value < 1 << 20) {
@@ -142,10 +143,10 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * Sets up a group by its {@linkplain GroupBuilder#id name}, at least with a state machine, or throws to refuse it.
-     * It does not start the group. The host calls it for each stored group when it starts, for each replica that
-     * another host wants to {@linkplain RaftHost#move move} here, and in {@link RaftHost#group}. By default, the host
-     * starts no stored group and refuses all moves.
+     * Sets the callback that configures a group, given its {@linkplain GroupBuilder#id name}. The callback sets at
+     * least a state machine, or throws to refuse the group; it does not start the group. The host calls it for each
+     * stored group when it starts, for each replica that another host wants to {@linkplain RaftHost#move move} here,
+     * and in {@link RaftHost#group}. By default, the host starts no stored group and refuses all moves.
      */
     public RaftHostBuilder groups(Consumer<GroupBuilder> setup) {
         groups = setup;
@@ -153,7 +154,7 @@ public final class RaftHostBuilder {
     }
 
     /**
-     * Time and concurrency, for simulations; default pools of threads. All groups share one of these loops for each
+     * Replaces the default thread pools and clock, for simulations. All groups share one of these loops for each
      * purpose, so a state machine that blocks holds up the others.
      */
     public RaftHostBuilder loops(EventLoops value) {
@@ -171,7 +172,7 @@ public final class RaftHostBuilder {
      * Recovers the log, listens for other hosts, and starts the stored groups that {@link #groups} sets up.
      *
      * @throws IllegalStateException if a required setting or module is missing; the message names it
-     * @throws io.raftkit.error.StorageException if the log is damaged, in use, or belongs to another host
+     * @throws io.raftkit.error.StorageException if the log is corrupt, in use, or belongs to another host
      * @throws io.raftkit.error.TransportException if the host cannot listen
      */
     public RaftHost start() {
@@ -201,7 +202,7 @@ public final class RaftHostBuilder {
         return log instanceof MemorySharedLog memory ? (group, incarnation) -> memory.snapshots(group) : null;
     }
 
-    /** The required or replaceable parts that are set, such as {@code log}: for code that completes this builder. */
+    /** The names of the main settings that have been set, such as {@code log}. For frameworks that fill in the rest. */
     public List<String> givenParts() {
         return Stream.of(
                         Map.entry("id", id != null),

@@ -35,7 +35,10 @@ public abstract class RaftModule {
     @BindsOptionalOf
     abstract SnapshotPolicy snapshotPolicy();
 
-    /** For the modules of adapters. It has a name, so that the application can bind a {@link NodeId} of its own. */
+    /**
+     * The node's id, for transport and store modules. Qualified, so that the application can bind its own
+     * {@link NodeId}.
+     */
     @Provides
     @Named("io.raftkit.self")
     static NodeId self(NodeOptions options) {

@@ -73,11 +73,12 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Recovers the node from its stores, listens for other members, and takes part in elections. With empty
-     * stores and only itself as a member, it first waits for a call from its former cluster: 2.5 s over TCP.
+     * Recovers the node from its stores, listens for other members, and takes part in elections. If the stores are
+     * empty and the node is the only listed member, it first waits (2.5 s over TCP) in case an existing cluster
+     * connects. This keeps a member that has lost its disk from bootstrapping a second cluster.
      *
      * @return this node
-     * @throws io.raftkit.error.StorageException if the log or the snapshots are damaged, in use, or belong to another
+     * @throws io.raftkit.error.StorageException if the log or the snapshots are corrupt, in use, or belong to another
      *     node
      * @throws io.raftkit.error.TransportException if it cannot listen
      * @throws IllegalStateException if the state machine object was used by another node, and there is no snapshot that
@@ -94,35 +95,39 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * The highest levels that this node supports: its {@code newestFeatures} and {@code applicationVersion}. Those in
-     * force are in the configuration of its {@link #status}.
+     * The highest levels that this node supports: its {@code newestFeatures} and {@code applicationVersion}. The
+     * cluster's active levels are in the configuration of its {@link #status}.
      */
     public Levels supportedLevels() {
         return monitor.supportedLevels();
     }
 
     /**
-     * The application version that this node lets come into force. That is its own once it has applied the committed
-     * entries and does not {@linkplain RaftNodeBuilder#holdVersion hold} it, and the one in force until then.
+     * The highest application version that this node allows the cluster to activate. This is the node's own version
+     * once it has applied the committed entries, unless it {@linkplain RaftNodeBuilder#holdVersion holds} that version
+     * back. Until then, it is the cluster's active version.
      */
     public int declaredVersion() {
         return monitor.declaredVersion();
     }
 
-    /** Whether this node is a learner that gets no vote for now, by its {@link RaftNodeBuilder#keepVoters}. */
+    /**
+     * Whether this node is a spare: a learner that is not promoted because the cluster already has
+     * {@link RaftNodeBuilder#keepVoters} voters.
+     */
     public boolean isSpare() {
         return monitor.isSpareIn(status().configuration());
     }
 
-    /** Whether this node has caught up with a new version, and holds it until {@link #confirmVersion}. */
+    /** Whether this node runs a new application version, has caught up, and is waiting for {@link #confirmVersion}. */
     public boolean awaitsConfirmation() {
         return monitor.awaitsConfirmation();
     }
 
     /**
-     * Lets a {@linkplain RaftNodeBuilder#holdVersion held} version come into force, which ends the way back. Works at any
-     * member, and may be repeated. The future completes when the version is in force. It fails with {@code
-     * InvalidRequestException}, and without an effect, unless all members have run that version.
+     * Activates a {@linkplain RaftNodeBuilder#holdVersion held} application version. Members cannot be rolled back
+     * afterwards. Works at any member, and may be repeated. The future completes when the version is active. It fails
+     * with {@code InvalidRequestException}, and without an effect, unless all members have run that version.
      */
     public CompletableFuture<Void> confirmVersion(int version) {
         return requests.confirmVersion(version, false).thenAccept(inForce -> {});
@@ -264,7 +269,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
             @Override
             public CompletableFuture<NodeStatus> status() {
                 CompletableFuture<NodeStatus> status = new RequestFuture<>(sessions()::isOwnThread);
-                status.complete(monitor.status()); // requests are chained to it
+                status.complete(monitor.status()); // callers chain requests to this future
                 return status;
             }
 
@@ -273,7 +278,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
                 return requests.changeMembership(target, expectedConfigurationIndex, true);
             }
 
-            // Returns the change's own future, whose cancel does not claim to withdraw it.
+            // Returns the request's future directly: cancelling a derived stage would wrongly report success.
             @Override
             public CompletableFuture<Long> changeMembers(UnaryOperator<Configuration> change) {
                 NodeStatus status = monitor.status();
@@ -313,26 +318,30 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Replaces this node's state by a snapshot of a member that has {@linkplain RaftNodeBuilder#outvoteReplicas
-     * outvoted} it. The node keeps its log, term and vote, and applies no commands meanwhile. A call during a rebuild
-     * waits for that one.
+     * Repairs a diverged ({@linkplain RaftNodeBuilder#outvoteReplicas outvoted}) or corrupt state by installing a
+     * snapshot from another member. An outvoted node uses a member of the majority. The node keeps its log, term and
+     * vote, and applies no commands meanwhile. A call during a rebuild waits for the running rebuild.
      *
-     * <p>The future completes with the snapshot's last index once the new state is durable. It fails with {@code
-     * InvalidRequestException} if the state is neither outvoted nor damaged, {@code UnreachableException} if no member
-     * gives a snapshot, and {@code StorageException} if that cannot be stored; the state is then unchanged.
+     * <p>The future completes with the snapshot's last index once the new state is durable. It fails with
+     * {@code InvalidRequestException} if the state is neither outvoted nor damaged, {@code UnreachableException} if no
+     * member gives a snapshot, and {@code StorageException} if that cannot be stored; the state is then unchanged.
      */
     public CompletableFuture<Long> rebuildState() {
         return requests.rebuildState(null);
     }
 
-    /** Like {@link #rebuildState()}, for any state, from a member that you know to be right. */
+    /**
+     * Like {@link #rebuildState()}, but takes the snapshot from a member whose state you know to be correct. Works even
+     * if this node's state is neither outvoted nor corrupt.
+     */
     public CompletableFuture<Long> rebuildState(NodeId source) {
         return requests.rebuildState(source);
     }
 
     /**
-     * Declares this node's state right although it was reported to differ, and so lets it spread to other members. A
-     * later difference is reported again. The future completes with the last applied index once that is durable.
+     * Declares this node's state correct although it was reported to differ, which allows the node to send snapshots to
+     * other members again. A later difference is reported again. The future completes with the last applied index once
+     * the decision is durable.
      */
     public CompletableFuture<Long> acceptState() {
         return requests.acceptState();
@@ -352,7 +361,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
         return monitor.health();
     }
 
-    /** The lasting conditions that endanger the data, as far as this node knows. They change no {@link #health}. */
+    /** Persistent conditions known to this node that endanger the data. Risks do not affect {@link #health}. */
     public List<Risk> risks() {
         return Stream.concat(
                         monitor.risks().stream(), riskSources.stream().flatMap(each -> RiskSource.of(each).stream()))
@@ -360,7 +369,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
                 .toList();
     }
 
-    /** Adds the risks of a part that this node does not know, such as a port, to {@link #risks}. */
+    /** Includes the risks of an external component, such as a client port, in {@link #risks}. */
     public void addRiskSource(RiskSource source) {
         riskSources.add(source);
     }
@@ -392,7 +401,7 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * Reports measurements to {@code observer} from now on, beginning with the present role and configuration, and
+     * Reports measurements to {@code observer} from now on, beginning with the current role and configuration, and
      * replaces the previous observer. {@code RaftMetrics} in {@code raft-metrics} makes metrics of them.
      *
      * @param observer {@link NodeObserver#NONE} to stop reporting
@@ -422,8 +431,8 @@ public final class RaftNode implements RaftAccess, AutoCloseable {
     }
 
     /**
-     * The incarnation with which a member has last come back without its data while this node led, as reported to
-     * {@code NodeListener.memberLostData}; empty if it has not. Re-add the member with it.
+     * The new incarnation of a member that restarted without its data while this node was the leader, as last reported
+     * to {@code NodeListener.memberLostData}; otherwise empty. Use this incarnation to re-add the member.
      */
     public Optional<Incarnation> newIncarnation(NodeId member) {
         return monitor.newIncarnation(member);

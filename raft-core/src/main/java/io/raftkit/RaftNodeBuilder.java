@@ -113,8 +113,8 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * Keeps this node from beginning an empty cluster: with empty stores, it waits until an existing cluster re-adds
-     * it. Set it on all nodes once the cluster has begun. It does not hold up a restore or a recovery.
+     * Prevents this node from bootstrapping a new, empty cluster: with empty stores, the node waits until an existing
+     * cluster re-adds it. Set this on all nodes once the cluster exists. Restores and recoveries still work.
      */
     public RaftNodeBuilder neverBootstrap() {
         neverBootstraps = true;
@@ -124,7 +124,8 @@ public final class RaftNodeBuilder {
     /**
      * The number of voters to keep; default 0, with which every learner becomes a voter. Further learners stay spares,
      * and the leader swaps a {@linkplain #replaceAfter silent} voter with a spare that has caught up. It never lowers
-     * the number of voters, and never gives an observer a vote. The leader's value counts: set it on all members.
+     * the number of voters, and never gives an observer a vote. Only the current leader's setting applies, so set it on
+     * all members.
      */
     public RaftNodeBuilder keepVoters(int value) {
         memberPolicy = memberPolicy.withKeepVoters(value);
@@ -142,9 +143,10 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * How long a spare or observer must be silent until the leader removes it, so that it holds back no version. With
-     * the default, zero, only {@linkplain #keepVoters spares} are removed: after a day, or when a version waits only
-     * for silent ones. Voters and other learners stay. The leader waits for two election timeouts at least.
+     * How long a spare or observer must be silent until the leader removes it, so that a dead member does not block an
+     * upgrade. With the default, zero, only {@linkplain #keepVoters spares} are removed: after a day, or when only
+     * silent spares block the activation of a version. Voters and other learners stay. The leader waits for two
+     * election timeouts at least.
      */
     public RaftNodeBuilder removeAfter(Duration value) {
         memberPolicy = memberPolicy.withRemoveAfter(value);
@@ -219,7 +221,7 @@ public final class RaftNodeBuilder {
         return this;
     }
 
-    /** Time and concurrency; default a thread for each event loop. */
+    /** The node's threads and clock; by default, one thread for each event loop. */
     public RaftNodeBuilder loops(EventLoops value) {
         loops = value;
         return this;
@@ -237,11 +239,13 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * How long a leader may wait for as many new proposals as it has just answered, so that they share one sync; 0 to
-     * 10 ms. The time counts from when it begins to apply the answered ones. Linearizable reads wait for a third of
-     * that, to share a round of heartbeats. Without epoll, Netty may round both up to milliseconds.
+     * How long a leader may delay a log write to batch proposals into one sync; 0 to 10 ms. After answering a batch,
+     * the leader waits for the same number of new proposals. The time starts when the leader begins to apply that
+     * batch. Linearizable reads wait for a third of this time, to share a round of heartbeats. Without epoll, Netty may
+     * round both up to milliseconds.
      *
-     * <p>The default is 0.6 ms. For proposals, it stretches to at most 5 ms while that raises the throughput.
+     * <p>The default is 0.6 ms. For proposals, the node raises the default to at most 5 ms as long as that improves the
+     * throughput.
      */
     public RaftNodeBuilder linger(Duration value) {
         if (value.isNegative() || value.compareTo(MAX_LINGER) > 0) {
@@ -253,17 +257,17 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * The highest {@linkplain Levels features} that the cluster may begin to use, 0 to {@link Levels#NEWEST}; default
-     * the newest. The cluster begins to use the newest as soon as all members support them, and older versions of
-     * RaftKit cannot open its data from then on. While you may still want to return to an older version, set its number
-     * on any node.
+     * The highest {@linkplain Levels feature level} that the cluster may activate, 0 to {@link Levels#NEWEST}; default
+     * the newest. The cluster activates a level as soon as all members support it, and older versions of RaftKit cannot
+     * open its data from then on. To keep a downgrade possible, set the older release's level on at least one node.
      */
     public RaftNodeBuilder newestFeatures(int value) {
         if (value < 0) {
             throw new IllegalArgumentException("newestFeatures must not be negative, but is " + value);
         }
         if (value > Levels.NEWEST) {
-            throw new IllegalArgumentException("this version has features up to " + Levels.NEWEST + ", not " + value);
+            throw new IllegalArgumentException(
+                    "newestFeatures is too high: this version has features up to " + Levels.NEWEST + ", not " + value);
         }
         levels = new Levels(value, levels.application());
         return this;
@@ -272,8 +276,8 @@ public final class RaftNodeBuilder {
     /**
      * The version of the commands that the state machine on this node understands; default 0. Each command is applied
      * with the lowest version that all members have declared, see {@code ApplyContext.applicationVersion}. So a new
-     * kind of command, or a new meaning of an old one, comes into force on all nodes at the same entry. A node declares
-     * its version once it has applied the committed entries.
+     * kind of command, or a new meaning of an old one, takes effect on all nodes at the same entry. A node declares its
+     * version once it has applied the committed entries.
      */
     public RaftNodeBuilder applicationVersion(int value) {
         if (value < 0) {
@@ -284,8 +288,9 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * Whether a higher {@link #applicationVersion}, or changed types of commands or state, wait for {@link
-     * RaftNode#confirmVersion}; default false. Until then, every member can go back. A new cluster needs no confirmation.
+     * Whether a higher {@link #applicationVersion}, or changed types of commands or state, wait for
+     * {@link RaftNode#confirmVersion}; default false. Until then, every member can be rolled back. A new cluster needs
+     * no confirmation.
      */
     public RaftNodeBuilder holdVersion(boolean value) {
         holdsVersion = value;
@@ -293,8 +298,9 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * How long {@link RaftNode#close} may take to save the state, from which a higher {@link #applicationVersion} starts
-     * instead of replaying the log; default 15 s, at most 3 minutes. With zero, no such checkpoint is written or used.
+     * How long {@link RaftNode#close} may take to save the state, from which a higher {@link #applicationVersion}
+     * starts instead of replaying the log; default 15 s, at most 3 minutes. With zero, no such checkpoint is written or
+     * used.
      */
     public RaftNodeBuilder checkpointTimeout(Duration value) {
         if (value.isNegative() || value.compareTo(Duration.ofMinutes(3)) > 0) {
@@ -305,9 +311,10 @@ public final class RaftNodeBuilder {
     }
 
     /**
-     * Whether {@linkplain RaftConfig#compareReplicas different results} are enough for a majority of the voters to
-     * outvote this node. An outvoted node is not ready, hands over its leadership and gives no snapshot or backup, until
-     * {@link RaftNode#rebuildState} or {@link RaftNode#acceptState}.
+     * Whether this node is marked as diverged (outvoted) merely because its {@linkplain RaftConfig#compareReplicas
+     * command results differ} from those of a majority of the voters. An outvoted node is not ready, hands over its
+     * leadership and provides no snapshot or backup, until {@link RaftNode#rebuildState} or
+     * {@link RaftNode#acceptState}.
      *
      * <p>Without this setting, the members compare hashes of their states, and only a state that is proven different is
      * outvoted. With true, a state that cannot be compared, such as one on disk, is outvoted too. With false, the node
@@ -389,7 +396,7 @@ public final class RaftNodeBuilder {
         return isUseless ? SnapshotSchedule.ON_REQUEST : SnapshotSchedule.of(config, logStore.isDurable());
     }
 
-    /** The required or replaceable parts that are set, such as {@code log}: for code that completes this builder. */
+    /** The names of the main settings that have been set, such as {@code log}. For frameworks that fill in the rest. */
     public List<String> givenParts() {
         return Stream.of(
                         Map.entry("id", id != null),

@@ -41,14 +41,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the steps {@link Step.Recover} and {@link Step.SetAside}. One write to the log decides each: the first entry of
- * the new cluster, or the removal of a replica whose copy is durable. After a failure or a crash before that write, the
- * replica runs as it did.
+ * Runs the steps {@link Step.Recover} and {@link Step.SetAside}. Each step commits with a single log write: appending
+ * the new cluster's first entry, or removing the replica once its copy is durable. After a failure or crash before that
+ * write, the replica is unchanged.
  */
 final class RecoverySteps {
     private static final Logger LOG = LoggerFactory.getLogger(RecoverySteps.class);
 
-    /** Election timeouts in which a node notices that its majority is gone. */
+    /** How many election timeouts to wait for a node to notice that it has lost its quorum. */
     private static final int TIMEOUTS_TO_NOTICE = 5;
 
     private final HostSettings settings;
@@ -155,7 +155,10 @@ final class RecoverySteps {
         return new InvalidRequestException(settings + " does not recover group " + step.group() + ": " + reason);
     }
 
-    /** A snapshot carries the state, whichever store has that. If it fails, an earlier one and the log may do. */
+    /**
+     * Takes a snapshot first, because only the snapshot and the log are copied, not a state on disk. A failed snapshot
+     * is ignored, since an older snapshot plus the log may be enough.
+     */
     CompletableFuture<Void> setAside(Step.SetAside step) {
         return replicas.running(step.group())
                 .filter(replica ->
@@ -176,7 +179,9 @@ final class RecoverySteps {
         }
     }
 
-    /** The object of a store can be opened once only, so the application must give another. */
+    /**
+     * Returns a plan with unopened stores. A store instance opens only once, so the application must create new ones.
+     */
     private GroupPlan stores(Replica replica) {
         return replica.plan().hasGivenStores() ? setup.apply(replica.group()) : replica.plan();
     }
@@ -211,7 +216,10 @@ final class RecoverySteps {
         return replica.status().configuration();
     }
 
-    /** Lets {@link Survivor} wait for no write: in virtual time, the host's disk loop runs on the same thread. */
+    /**
+     * Completes writes immediately, and reports their failures on close. {@link Survivor} would otherwise deadlock in a
+     * simulation, where the host's disk loop runs on the waiting thread.
+     */
     private static final class DurableAtClose implements LogStore, RiskSource, Verifiable {
         private final LogStore log;
         private final List<CompletableFuture<Void>> writes = new ArrayList<>();

@@ -50,7 +50,7 @@ public final class Session implements AutoCloseable {
      * and with other {@link RaftException}s if no attempt within {@code requestTimeout} has succeeded. You can always
      * try again.
      *
-     * @param timeout the session expires if the leader hears nothing from it for so long; 3 s to 1 hour
+     * @param timeout the session expires if the leader hears nothing from it for this long; 3 s to 1 hour
      * @throws IllegalStateException if the node was never started
      */
     public static CompletableFuture<Session> open(RaftAccess access, Duration timeout) {
@@ -84,10 +84,10 @@ public final class Session implements AutoCloseable {
     /**
      * Proposes a command like {@link #propose(Bytes)}, and waits no longer than {@code maxWait} for its outcome.
      *
-     * <p>If it certainly was not appended within {@code requestTimeout}, for instance because there was no leader, it
-     * never will be, and the future fails with the reason of the last attempt. Otherwise it fails with {@link
-     * UndecidedException}, and the session keeps sending the command. {@link #ask} for the outcome later: the
-     * exception's handle is enough, also in another process.
+     * <p>If the command was definitely not appended within {@code requestTimeout}, for instance because there was no
+     * leader, the session withdraws it, and the future fails with the reason of the last attempt. Otherwise it fails
+     * with {@link UndecidedException}, and the session keeps sending the command. {@link #ask} for the outcome later:
+     * the exception's handle is enough, also in another process.
      */
     public CompletableFuture<Bytes> propose(Bytes command, Duration maxWait) {
         return session.propose(command, 0, maxWait);
@@ -108,8 +108,8 @@ public final class Session implements AutoCloseable {
      * Gives a command its handle without sending it. Needs feature level 2: below it, proposing the command fails with
      * {@code InvalidRequestException}.
      *
-     * @throws IllegalArgumentException if the command is too long for {@link #propose(Bytes)}. It needs 8 bytes more
-     *     than there, and is otherwise refused when it is proposed
+     * @throws IllegalArgumentException if the command is too long for {@link #propose(Bytes)}. The actual limit for a
+     *     prepared command is 8 bytes lower, and is checked when the command is proposed
      */
     public PreparedCommand<Bytes> prepare(Bytes command) {
         long ticket = session.ticketFor(command);
@@ -132,8 +132,9 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Asks for the outcome of a command. If it was applied, the future returns its first result. If not, it is applied
-     * now: a prepared command alone, any other together with the undecided commands before it.
+     * Asks for the outcome of a command. If the command was applied, the future returns the original result. Otherwise
+     * the command is applied now. Unless it is a prepared command, the session's earlier undecided commands are applied
+     * with it.
      *
      * <p>Otherwise the future fails with:
      *
@@ -151,7 +152,7 @@ public final class Session implements AutoCloseable {
      * </ul>
      *
      * @param access any node or client of the cluster; the handle names the state machine
-     * @param handle that of an {@link UndecidedException} or a {@link PreparedCommand}
+     * @param handle the handle of an {@link UndecidedException} or a {@link PreparedCommand}
      * @throws IllegalArgumentException if {@code handle} is not a valid handle
      */
     public static CompletableFuture<Bytes> ask(RaftAccess access, Bytes handle, Duration maxWait) {
@@ -181,7 +182,8 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Completes when the session {@link #hasEnded}. The session holds each such future until then, or its cancellation.
+     * Completes when the session {@link #hasEnded}. Cancel a future that you no longer need, because the session
+     * references it until then.
      */
     public CompletableFuture<Void> ended() {
         return session.ended();

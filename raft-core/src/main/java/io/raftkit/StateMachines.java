@@ -43,10 +43,11 @@ import java.util.Set;
  * Session session = Session.open(stock).get();
  * }</pre>
  *
- * <p>The first one also gets the commands and queries without a name, and its events are those of {@link
- * RaftAccess#events}. So an application that has only one state machine can add others and keep its data: make the
- * present one the first. It must then stay the first, and none may change its name. Use the name of the first only
- * once all members have it: a member without names stops at such a command.
+ * <p>The first state machine also gets the commands and queries without a name, and its events are those of
+ * {@link RaftAccess#events}. So an application that has only one state machine can add others and keep its data: make
+ * the existing state machine the first. It must then stay the first, and none may change its name. Address the first
+ * state machine by name only once all members use this class: a member with a plain state machine stops at a named
+ * command.
  *
  * <p>None of them may be a {@link DurableStateMachine}, because their states would not be committed together.
  *
@@ -55,38 +56,39 @@ import java.util.Set;
  * commands for it fail with {@link InvalidRequestException}, on all servers alike, and it is not notified of ended
  * sessions.
  *
- * <p><b>To remove one</b>, first release a version of the application that no longer uses it. Then replace it by {@link
- * #removed}, which drops its state. Do not use its name again. If only the first is left, keep it inside {@link #of}:
- * otherwise a node stops at the shared snapshot, or at a command with a name.
+ * <p><b>To remove one</b>, first release a version of the application that no longer uses it. Then replace it by
+ * {@link #removed}, which drops its state. Do not use its name again. If only the first is left, keep it inside
+ * {@link #of}: otherwise a node stops at the shared snapshot, or at a command with a name.
  *
- * <p><b>One that is only left out is not removed.</b> The node refuses its requests and reports a risk. It keeps the
- * state, and up to 16 MiB of missed commands and ended sessions, on the heap and in its snapshots. A node that has the
- * state machine, with the same {@code since} as before, applies those when it restores such a snapshot; it stops if some
- * were not kept. Their events are not published, and their results are lost (below level 3: refusals). Sessions that
- * end before the first command or snapshot with its name are not kept.
+ * <p><b>Omitting a state machine does not remove it.</b> The node refuses requests for the omitted state machine and
+ * reports a risk. The node preserves the omitted state, and up to 16 MiB of missed commands and session ends, on the
+ * heap and in its snapshots. When a node that has the state machine (with the same {@code since} as before) restores
+ * such a snapshot, it replays the missed entries, or stops if some were dropped. Replayed commands publish no events,
+ * and their results are lost (below feature level 3, clients were told that they were refused). Session ends are
+ * recorded only after the node has seen the state machine's name in a command or snapshot.
  *
- * <p><b>Renaming and reordering are not possible.</b> A node stops at a snapshot whose first state machine is not its
- * own first, or that has an unknown one in place of one without an application version, unless you call {@link
- * #restoredByName}. But it cannot detect these mistakes:
+ * <p><b>Renaming and reordering are not possible.</b> Unless you call {@link #restoredByName}, a node stops when it
+ * restores a snapshot with a different first state machine. It also stops if the snapshot has an unknown name and lacks
+ * a state machine that was added without {@code since}. But the node cannot detect these mistakes:
  *
  * <ul>
  *   <li>The log records neither names nor their order, and a snapshot does so only once a second state machine is in
  *       use. With another order, a node replays commands without a name into the wrong state machine. With a new name,
- *       it begins empty, and reports the old one as absent.
+ *       the state machine starts empty, and the node reports the old name as absent.
  *   <li>A renamed state machine that has an application version looks like an addition: it begins empty.
  * </ul>
  *
  * <p><b>A wrapper</b> around this object should implement {@link StateMachine#wrappedStateMachines}. Otherwise its node
  * cannot refuse commands for a missing state machine before they reach the log, and sends the wrapper one query when
- * the first name arrives, to learn whether this class is behind it.
+ * the first named request arrives, to learn whether this class is behind it.
  *
- * <p>The initial state of each but the first is captured once, and restored if a snapshot lacks that state machine. If
- * it has more than 1 MiB, the node keeps the present state instead, and logs a warning.
+ * <p>The initial state of every state machine except the first is captured once, and restored if a snapshot lacks that
+ * state machine. If the initial state exceeds 1 MiB, the node keeps the current state instead, and logs a warning.
  *
- * <p><b>Below feature level 2</b>, a single state machine gets commands with a name as bytes of its own, and the node
- * logs a warning. Those after the first are notified of ended sessions as soon as one of them has had a command, even
- * before their application version. When level 2 begins, those whose version is not in force return to their initial
- * state; a wrapper needs {@code wrappedStateMachines} for that.
+ * <p><b>Below feature level 2</b>, a node with a plain state machine passes named commands to it with their name
+ * prefix, and the node logs a warning. State machines after the first are notified of ended sessions as soon as one of
+ * them has had a command, even before their application version. When level 2 is activated, state machines whose
+ * version is not active return to their initial state; a wrapper needs {@code wrappedStateMachines} for that.
  */
 public final class StateMachines implements StateMachine {
     private final MachinePrefix first;
@@ -158,8 +160,8 @@ public final class StateMachines implements StateMachine {
     }
 
     /**
-     * Declares that a state machine is gone for good. Its state is dropped, and its commands in the log have no effect.
-     * Once the node has taken a snapshot, an earlier version of the application finds that state machine empty.
+     * Declares that a state machine is gone permanently. Its state is dropped, and its commands in the log have no
+     * effect. Once the node has taken a snapshot, an earlier version of the application finds that state machine empty.
      */
     public StateMachines removed(String name) {
         Set<MachinePrefix> more = new HashSet<>(removed);
@@ -171,8 +173,8 @@ public final class StateMachines implements StateMachine {
      * Accepts a shared snapshot with other names or another order, as 0.2.0 did. Each state machine gets the state
      * under its name, if there is one, even if that has missed entries. All other names count as {@link #removed}.
      *
-     * <p>Another one may become the first only if all requests use names, and no member still has a snapshot from
-     * before a second state machine was in use: such a snapshot has no name, and goes to the first.
+     * <p>A different state machine may become the first only if all requests use names, and no member still has a
+     * snapshot from before a second state machine was in use: such a snapshot has no name, and goes to the first.
      */
     public StateMachines restoredByName() {
         return new StateMachines(first, parts, true, removed);
@@ -186,9 +188,10 @@ public final class StateMachines implements StateMachine {
         }
         NamedMachine part = parts.get(address);
         if (part == null) {
-            return OptionalInt.empty(); // the node refuses it, and so does apply
+            return OptionalInt.empty(); // refused later, by the node or by apply
         }
-        // With the version of the part: a member that does not have it yet could not read the command, and would stop.
+        // Also require the version that introduced the state machine: an older member could not read the command, and
+        // would stop.
         OptionalInt needed = part.machine().check(address.contentOf(command));
         return needed.isEmpty() ? needed : OptionalInt.of(Math.max(needed.getAsInt(), part.since()));
     }
@@ -220,7 +223,7 @@ public final class StateMachines implements StateMachine {
         return part.toChange().apply(part.contextOf(context), content);
     }
 
-    /** The node has done that when the level began, unless a wrapper hides this object from it. */
+    /** The node normally does this when feature level 2 is activated, but cannot if a wrapper hides this object. */
     private void resetPartsNotInForce(ApplyContext context) {
         if (context.features() >= Levels.REVISED_RULES) {
             for (NamedMachine part : parts.values()) {
@@ -340,7 +343,7 @@ public final class StateMachines implements StateMachine {
         target.flush();
     }
 
-    /** Each state machine gets a buffered stream, as it does alone, which it may close or read to its end. */
+    /** Each state machine gets its own buffered stream, which it may close or read to the end. */
     @Override
     public void restore(InputStream source) throws IOException {
         InputStream buffered = new BufferedInputStream(source);
@@ -397,7 +400,7 @@ public final class StateMachines implements StateMachine {
             Blocks.skipEmpty(source); // a name begins with its length, which is not 0
             String name = source.readUTF();
             if (i == 0 && !name.equals(first.name()) && !isRestoredByName) {
-                source.transferTo(OutputStream.nullOutputStream()); // a damaged snapshot is reported as such
+                source.transferTo(OutputStream.nullOutputStream()); // report a checksum error first
                 throw new StateMachineException("the first state machine is " + name + " in the snapshot, but "
                         + first.name() + " on this server: the first must keep its name and stay the first."
                         + " If all requests use names, StateMachines.restoredByName() accepts this snapshot");
@@ -421,7 +424,9 @@ public final class StateMachines implements StateMachine {
         unknown.forEach(name -> requireNotRenamed(name, lacking));
     }
 
-    /** A state machine that claims to be as old as the cluster, but is not in the snapshot, was probably renamed. */
+    /**
+     * Detects a likely rename: the snapshot has an unknown name, and lacks a state machine whose {@code since} is 0.
+     */
     private static void requireNotRenamed(String name, Map<MachinePrefix, NamedMachine> lacking) {
         for (NamedMachine part : lacking.values()) {
             if (part.since() == 0) {
