@@ -5,11 +5,11 @@ import io.raftkit.model.Member;
 import java.util.Optional;
 
 /**
- * Decides which servers may join the cluster on their own request, and proves to its members that this one may. The
- * servers that an administrator adds need no admission.
+ * Decides which servers may join the cluster on their own request, and supplies the proof for this server's own join
+ * request. The servers that an administrator adds need no admission.
  *
- * <p>Each member must have the same rules, because it decides about the servers that ask it. Methods are called by any
- * thread and must not block.
+ * <p>Each member must have the same rules, because the member that receives a join request decides on it. Methods are
+ * called by any thread and must not block.
  */
 public interface Admission {
     /** Admits every server that the transport lets connect: with TLS, each that has a certificate for its id. */
@@ -25,8 +25,8 @@ public interface Admission {
     Optional<String> objection(Member applicant, Bytes proof);
 
     /**
-     * Why a member that has lost its data may not be re-added; empty if it may, once its former incarnation has been
-     * silent for a minute. An administrator can always re-add it.
+     * Why a member that has lost its data may not be re-added; empty to allow that. The member is then re-added once
+     * its former incarnation has been silent for a minute. An administrator can always re-add it.
      */
     default Optional<String> objectionToReturn(Member applicant, Bytes proof) {
         return objection(applicant, proof);

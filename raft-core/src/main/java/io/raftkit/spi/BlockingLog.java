@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * A log whose methods may block: everything that the author of a store has to write. {@link BlockingLogStore} adds the
- * queue, group commit and threads.
+ * A log whose methods may block: the simplest way to implement a log store. {@link BlockingLogStore} adds the queue,
+ * group commit and threads.
  *
  * <p>Calls come one at a time, so that an implementation needs no locks, with one exception: {@link #read} is called
  * while {@link #sync} runs, and while any method runs if {@link #allowsConcurrentReads} returns true.
@@ -27,6 +27,11 @@ import java.util.OptionalLong;
  *
  * <p>A log may also implement {@link RiskSource} and {@link Verifiable}. Their methods, and those of the verifier, are
  * called from other threads while any method of the log runs.
+ *
+ * <pre>{@code
+ * BlockingLog log = new MyLog(directory); // your implementation
+ * RaftNodeBuilder builder = RaftNode.builder().log(new BlockingLogStore(log));
+ * }</pre>
  */
 public interface BlockingLog extends AutoCloseable {
     /**
@@ -34,7 +39,7 @@ public interface BlockingLog extends AutoCloseable {
      * may have been killed before its last {@link #sync}, and the node acknowledges all entries in the log.
      *
      * @param self the server; a log that was made for another one must be refused
-     * @throws io.raftkit.error.StorageException if the log is damaged, in use, or belongs to another server; the
+     * @throws io.raftkit.error.StorageException if the log is corrupt, in use, or belongs to another server; the
      *     message says what to do. {@link io.raftkit.error.DamagedLogException} if it is known which entries are lost
      */
     RecoveredLog recover(GroupId group, NodeId self) throws IOException;
@@ -58,8 +63,9 @@ public interface BlockingLog extends AutoCloseable {
     void compact(LogId upTo) throws IOException;
 
     /**
-     * Reads the entries in {@code (after, upTo]}, as far as {@code maxBytes} go but at least one; none if {@code after
-     * + 1} is not in the log. Must verify the checksum that is part of each entry, see {@link LogEntry#parse}.
+     * Reads the entries in {@code (after, upTo]}, up to {@code maxBytes} in total but at least one entry; none if
+     * {@code after + 1} is not in the log. Must verify the checksum that is part of each entry, see
+     * {@link LogEntry#parse}.
      */
     List<LogEntry> read(long after, long upTo, long maxBytes) throws IOException;
 
@@ -75,9 +81,9 @@ public interface BlockingLog extends AutoCloseable {
      * after writes have become durable, and again while it returns true, with queued writes in between: a part should
      * take no longer than a large write.
      *
-     * <p>An exception is no failure of the log: the store calls this method again after a second. After a {@link
-     * NoSpaceException} it also calls {@link DiskListener#full}, so that the node stops accepting commands while there
-     * is still space for terms and votes.
+     * <p>An exception does not fail the log: the store calls this method again after a second. After a
+     * {@link NoSpaceException} it also calls {@link DiskListener#full}, so that the node stops accepting commands while
+     * there is still space for terms and votes.
      *
      * @return whether there is more to do
      */
@@ -86,8 +92,9 @@ public interface BlockingLog extends AutoCloseable {
     }
 
     /**
-     * Whether there is space for what {@link #preallocate} has prepared, but not for as much again. The store then
-     * calls {@link DiskListener#runsShort}, so that the node compacts the log before the disk is full.
+     * Whether disk space is low: the last {@link #preallocate} succeeded, but another allocation of that size would
+     * not. The store then calls {@link DiskListener#runsShort}, so that the node compacts the log before the disk is
+     * full.
      */
     default boolean runsShort() {
         return false;
@@ -95,7 +102,7 @@ public interface BlockingLog extends AutoCloseable {
 
     /**
      * The free space of the log's disk, for {@link DiskListener#usable}; by default, empty for unknown. An exception
-     * counts as 0, and is no failure of the log.
+     * counts as 0, and does not fail the log.
      */
     default OptionalLong usableBytes() throws IOException {
         return OptionalLong.empty();

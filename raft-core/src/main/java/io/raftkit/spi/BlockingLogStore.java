@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Makes a {@link LogStore} of a {@link BlockingLog}: a queue with group commit. One {@link BlockingLog#sync} makes all
- * writes durable that were queued during the previous sync.
+ * Adapts a {@link BlockingLog} to a {@link LogStore} by adding a write queue with group commit. One
+ * {@link BlockingLog#sync} makes all writes durable that were queued during the previous sync.
  *
  * <pre>
  *   raft loop   write 1 . write 2 . write 3 . . . . . . . . . . .

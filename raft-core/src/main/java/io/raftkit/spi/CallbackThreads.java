@@ -46,7 +46,7 @@ public final class CallbackThreads implements Executor {
     }
 
     /**
-     * Waits until the present threads have ended, so that an owner that closes leaves none behind. Does not wait for
+     * Waits until the current threads have ended, so that an owner that closes leaves none behind. Does not wait for
      * the calling thread, and gives up when a task blocks for a second.
      */
     public void awaitEnd() {
@@ -89,7 +89,7 @@ public final class CallbackThreads implements Executor {
                 Thread thread = Thread.currentThread();
                 thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
             }
-            Thread.interrupted(); // an interrupt concerns one task only
+            Thread.interrupted(); // do not leak an interrupt to the next task
         }
     }
 
@@ -111,7 +111,7 @@ public final class CallbackThreads implements Executor {
 
     /** Adds a thread if the others are blocked. Returns whether tasks still wait. */
     private synchronized boolean relieve() {
-        isWatched = false; // also if no thread can be started
+        isWatched = false; // reset first, because addThread may throw
         if (!tasks.isEmpty() && !hasProgressed && threads < MAX_THREADS) {
             addThread();
         }

@@ -9,7 +9,8 @@ import java.util.Optional;
  * version of the application starts. It is not a snapshot, and no method of {@code SnapshotStore} shows or deletes it.
  * The node verifies its checksum and its owner.
  *
- * <p>The shipped stores implement this; a wrapper passes it on. With any other store, a stop saves nothing.
+ * <p>The shipped stores implement this; a wrapper should implement it by delegating. With any other store, a stop saves
+ * nothing.
  */
 public interface CheckpointStore {
     /**

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * lock again, and fails if another process was faster.
  *
  * <p>There are two locks, on different bytes of the file: a process takes the "door" first, then the "owner". The one
- * with the second lock owns the directory. While {@link #renew} releases it for a moment, the door keeps others out.
+ * with the second lock owns the directory. While {@link #renew} releases it for a moment, the door lock keeps other
+ * processes out.
  *
  * <pre>{@code
  * DirectoryLock lock = DirectoryLock.take(directory.resolve("my.lock"));
@@ -126,7 +127,7 @@ public final class DirectoryLock implements Closeable {
             owner = again;
             door.release();
             FileLock closedDoor = lockDoor(channel);
-            door = closedDoor == null ? door : closedDoor; // a process that will be refused holds it briefly
+            door = closedDoor == null ? door : closedDoor; // a competing process may hold it briefly
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

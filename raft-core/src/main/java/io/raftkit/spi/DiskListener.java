@@ -18,31 +18,31 @@ public interface DiskListener {
     default void usable(long bytes) {}
 
     /**
-     * There is space for the next part of the log, and not for another one after it: the node should compact its log.
+     * Disk space is low: the next log segment fits, but a further segment does not. The node should compact its log.
      */
     default void runsShort() {}
 
     /**
-     * Only from a {@link SharedLog} to a replica: it holds old entries that must be copied to free the space of other
-     * replicas, unless the node compacts its log. The disk may have plenty of space.
+     * The node should compact its log, because a {@link SharedLog} would otherwise have to copy this replica's old
+     * entries to reclaim the space of other replicas. The disk may have plenty of space. Only a shared log calls this.
      */
     default void holdsOldEntries() {}
 
     /**
-     * Entries up to {@link LogStore.Context#stateIndex} are damaged, and {@link LogStore#read} returns none of them nor
-     * those before: the node should compact its log. Called again every second until it has.
+     * Some entries up to {@link LogStore.Context#stateIndex} are corrupt, and {@link LogStore#read} returns neither
+     * these entries nor earlier ones. Called every second until the node has compacted them away.
      */
     default void unreadable() {}
 
     /**
-     * The disk is full, or almost full: the node should write nothing that it can refuse. Writes that find no space
-     * wait. Called again after each failed attempt to find space.
+     * The disk is full, or almost full: the node should refuse new commands and other avoidable writes. Writes that
+     * find no space wait. Called again after each failed attempt to find space.
      */
     default void full() {}
 
     /** The disk has space again, and no write waits for it. */
     default void hasRoom() {}
 
-    /** Only from a {@link SharedLog} to its host, on any thread: it has failed, and so will all groups. */
+    /** The {@link SharedLog} has failed, which stops all groups. Called only on the host's listener, on any thread. */
     default void failed(Throwable cause) {}
 }

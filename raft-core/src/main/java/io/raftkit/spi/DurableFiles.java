@@ -85,7 +85,7 @@ public final class DurableFiles {
         try (FileChannel channel = FileChannel.open(directory, READ)) {
             channel.force(true);
         } catch (AccessDeniedException e) {
-            // The file system decides, not os.name. With POSIX permissions, this is a directory that we may not read.
+            // Expected on Windows. On a file system with POSIX permissions, it is a real permission error.
             if (PrivateFiles.hasPermissions(directory)) {
                 throw e;
             }

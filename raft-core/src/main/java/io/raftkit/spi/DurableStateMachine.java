@@ -33,7 +33,7 @@ public interface DurableStateMachine extends StateMachine {
     Bytes position();
 
     /**
-     * Ends a transaction that contains the present state, and stores {@code position} in it. This should be fast,
+     * Ends a transaction that contains the current state, and stores {@code position} in it. This should be fast,
      * because the node applies nothing meanwhile: leave slow work to {@link Commit#finish}. The next commit begins only
      * after that has returned.
      *
@@ -70,9 +70,9 @@ public interface DurableStateMachine extends StateMachine {
     }
 
     /**
-     * The approximate size of the state on disk, in bytes. The node keeps as much of the log for followers that lag,
-     * since sending the state would take longer; but at least {@code RaftConfig.trailingBytes}, and more than that
-     * only while the disk has room for another copy of the state.
+     * The approximate size of the state on disk, in bytes. The node retains up to this much log for lagging followers,
+     * because sending that log is faster than sending the state. It always retains {@code RaftConfig.trailingBytes},
+     * and more only while the disk has room for another copy of the state.
      */
     default long sizeBytes() {
         return 0;
@@ -90,9 +90,9 @@ public interface DurableStateMachine extends StateMachine {
 
     /**
      * Replaces the state by one written by {@link Capture#writeTo}. The node commits it directly afterwards. After a
-     * crash before that, the state must be the previous one, or new, with an empty position: the node has a snapshot to
-     * restore again. If its snapshot store is not {@linkplain SnapshotStore#isDurable durable}, it has none, and starts
-     * only with the previous state.
+     * crash before that commit, the state must be either the previous state, or empty with an empty position; the node
+     * then restores the snapshot again. If the snapshot store is not {@linkplain SnapshotStore#isDurable durable}, the
+     * snapshot is gone, so the node can start only if the previous state was kept.
      */
     @Override
     void restore(InputStream source) throws IOException;
@@ -114,8 +114,8 @@ public interface DurableStateMachine extends StateMachine {
         void finish() throws IOException;
 
         /**
-         * Whether the store has left work to the next commit, such as freeing the space of removed values. The node then
-         * commits again as soon as this one has succeeded, even if it has applied nothing. False by default.
+         * Whether the store has left work to the next commit, such as freeing the space of removed values. The node
+         * then commits again as soon as this one has succeeded, even if it has applied nothing. False by default.
          */
         default boolean leavesWork() {
             return false;

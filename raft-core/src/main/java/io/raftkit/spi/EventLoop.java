@@ -29,7 +29,10 @@ public interface EventLoop {
         return ClockReading.read(this::nanoTime, this::currentTimeMillis);
     }
 
-    /** Whether this loop runs the caller, which then must not wait for it. False by default, as in a simulation. */
+    /**
+     * Whether the caller is running on this loop, and therefore must not wait for the loop's tasks. False by default,
+     * as in a simulation.
+     */
     default boolean isCurrentThread() {
         return false;
     }

@@ -14,8 +14,8 @@ public interface EventLoops extends AutoCloseable {
 
     /**
      * Blocks until {@code stage} has completed or failed, but no longer than {@code most}. Returns at once if it is
-     * called by a task of these loops, because the stage may depend on that task, and by default: in virtual time, a
-     * task cannot wait.
+     * called by a task of these loops, because the stage may depend on that task. The default implementation never
+     * blocks, because a task cannot wait in virtual time.
      */
     default void await(CompletionStage<?> stage, Duration most) {}
 

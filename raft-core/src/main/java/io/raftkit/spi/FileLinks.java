@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 public final class FileLinks {
-    /** The length of an index, and the least length of a file in it. */
+    /** The size of an index block, and also the minimum size of a linked file. */
     public static final int INDEX_BYTES = 1 << 16;
 
     static final int FILES_PER_INDEX = 4096;
@@ -30,7 +30,7 @@ public final class FileLinks {
 
     private FileLinks() {}
 
-    /** The length of a file in bytes, and the checksum of all of them. */
+    /** The length of a file in bytes, and the checksum of its content. */
     public record Content(long length, int crc32c) {}
 
     /** Implemented by the stream of {@link SnapshotStore.Writer#output} if it can link files. */
@@ -52,7 +52,7 @@ public final class FileLinks {
          * Creates {@code target} with the next bytes of the stream, verified and durable, and skips them.
          *
          * @return false if they are not such a file, or it cannot be linked; the caller then reads them
-         * @throws IOException if the file is damaged
+         * @throws IOException if the file is corrupt
          */
         boolean link(Path target, Content content) throws IOException;
     }

@@ -17,8 +17,17 @@ import java.util.function.IntSupplier;
  * store must fail every later write: the failed sync may have lost data, and a later one would not write it. A full
  * disk is a failure too, unless writes wait for space and the store calls {@link DiskListener#full}.
  *
- * <p>To store the log in a file, implement the simpler {@link BlockingLog}, and wrap it in a {@link BlockingLogStore}.
- * The contracts in {@code raft-testkit} test a store.
+ * <p>A node makes calls like those below. To store the log in a file, implement the simpler {@link BlockingLog}, and
+ * wrap it in a {@link BlockingLogStore}. The contracts in {@code raft-testkit} test a store.
+ *
+ * <pre>{@code
+ * LogStore log = new MemoryLogStore();
+ * log.recover(new LogStore.Context(GroupId.DEFAULT, NodeId.of("n1"), diskLoop));
+ * LogEntry entry = LogEntry.of(new LogId(1, 1), EntryType.COMMAND, 0, Bytes.utf8("x"));
+ * CompletionStage<Void> durable =
+ *         log.write(new LogWrite(new HardState(1, null), LogWrite.NO_TRUNCATION, List.of(entry)));
+ * List<LogEntry> entries = log.read(0, 1, 1024); // sees the entry before it is durable
+ * }</pre>
  */
 public interface LogStore extends AutoCloseable {
     /**
@@ -51,8 +60,8 @@ public interface LogStore extends AutoCloseable {
     CompletionStage<Void> reset(LogId lastIncluded);
 
     /**
-     * Reads the entries in {@code (after, upTo]}, as far as {@code maxBytes} go but at least one. May block. Called on
-     * any thread, also during writes.
+     * Reads the entries in {@code (after, upTo]}, up to {@code maxBytes} in total but at least one entry. May block.
+     * Called on any thread, also during writes.
      *
      * @return consecutive entries from {@code after + 1}; none if that one is not in the log
      */
@@ -65,9 +74,10 @@ public interface LogStore extends AutoCloseable {
     void compact(LogId upTo);
 
     /**
-     * Whether the log outlasts the process; true by default. The node drops entries of a durable log only behind a
-     * {@linkplain SnapshotStore#isDurable durable snapshot} or a state on disk. The answer never changes, and may be
-     * asked for at any time, also before {@link #recover}. A store that wraps another one returns that store's answer.
+     * Whether the log outlasts the process; true by default. The node compacts a durable log only as far as it is
+     * covered by a {@linkplain SnapshotStore#isDurable durable snapshot} or a state on disk. The answer never changes,
+     * and may be asked for at any time, also before {@link #recover}. A store that wraps another one returns that
+     * store's answer.
      */
     default boolean isDurable() {
         return true;
@@ -84,9 +94,9 @@ public interface LogStore extends AutoCloseable {
      * @param disk the loop on which the store does its blocking work
      * @param listener receives reports about the disk. If writes wait while the disk is full, the store must call
      *     {@link DiskListener#full}
-     * @param stateIndex the server has a state on disk that contains the entries up to this one, so it keeps them only
-     *     for other servers; 0 if it has none. The store may open without having read them, see {@link
-     *     DiskListener#unreadable}, and {@link RecoveredLog#configurations} need not contain them
+     * @param stateIndex the last entry contained in the server's state on disk; 0 if there is no such state. Entries up
+     *     to this index are kept only for other servers. The store may open without having read them, see
+     *     {@link DiskListener#unreadable}, and {@link RecoveredLog#configurations} need not contain them
      * @param newestFeatures the highest feature level that the node may begin to use. If it is below the newest, the
      *     operator wants to be able to downgrade: the store keeps to a format that the version of that level reads
      * @param featuresInUse the feature level of the cluster, 0 until the node knows it; never falls, and may be asked

@@ -26,11 +26,11 @@ public interface NodeListener {
     /**
      * This node leads, and has applied an entry of its own term, so its state contains all commands that earlier
      * leaders have committed. Called at most once a term, between the calls of {@link #roleChanged} that begin and end
-     * the leadership. It is no lock: a former leader may not know yet that it was replaced.
+     * the leadership. This does not guarantee mutual exclusion: a former leader may not know yet that it was replaced.
      */
     default void leaderReady(long term) {}
 
-    /** A new configuration is in force. */
+    /** A new configuration is active. */
     default void configurationChanged(Configuration configuration) {}
 
     /** A snapshot of the node's own state is durable. */
@@ -57,8 +57,8 @@ public interface NodeListener {
     default void membersDiffer(List<String> differences) {}
 
     /**
-     * The node is new, but the members that it was given have a cluster without it. It takes part once it is added
-     * there, or is started again to join.
+     * The node is new, but its listed members already form a cluster that does not include it. Add the node to that
+     * cluster, or restart the node with {@code join}.
      */
     default void notAMember(Configuration cluster) {}
 
@@ -68,7 +68,7 @@ public interface NodeListener {
     /**
      * On the leader: a member has restarted with an empty disk. It neither votes nor acknowledges entries until it is
      * re-added as a learner with its new incarnation. The leader does that a minute after it last heard from the former
-     * one, if {@link Admission} allows it.
+     * incarnation, if {@link Admission} allows it.
      */
     default void memberLostData(NodeId member, Incarnation now) {}
 

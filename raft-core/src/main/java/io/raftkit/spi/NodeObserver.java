@@ -60,7 +60,7 @@ public interface NodeObserver {
     /** The role, term or leader has changed. */
     default void roleChanged(NodeStatus status) {}
 
-    /** A new configuration is in force. */
+    /** A new configuration is active. */
     default void configurationChanged(Configuration configuration) {}
 
     /** A snapshot of the node's own state is durable. */

@@ -125,11 +125,14 @@ public class RequestFuture<T extends @Nullable Object> extends CompletableFuture
         return new RequestFuture<>(isOwnThread);
     }
 
-    /** Completes only through its request, so that a result is never both delivered there and given up here. */
+    /** Forwards cancellation and failure to the request, so that the two futures cannot disagree about the outcome. */
     private static final class Mapped<U extends @Nullable Object> extends RequestFuture<U> {
         private final CompletableFuture<?> request;
 
-        /** The caller's own failure, which is not wrapped as that of an earlier stage would be. */
+        /**
+         * The exception passed to {@code completeExceptionally}, which must not be wrapped in a
+         * {@code CompletionException}.
+         */
         private volatile @Nullable Throwable given;
 
         Mapped(CompletableFuture<?> request) {

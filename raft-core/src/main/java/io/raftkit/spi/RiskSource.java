@@ -6,20 +6,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports lasting problems. If a node's log store, snapshot store, transport or state machine also implements this
- * interface, its risks are among those of the node. So are those of {@linkplain StateMachine#wrappedStateMachines
- * wrapped} state machines.
+ * interface, the node reports its risks. The same applies to {@linkplain StateMachine#wrappedStateMachines wrapped}
+ * state machines.
  */
 @FunctionalInterface
 public interface RiskSource {
 
-    /** The present risks. Called often and from any thread, so it must not block. */
+    /** The current risks. Called often and from any thread, so it must not block. */
     List<Risk> risks();
 
-    /** The risks of a part, or none if it is no {@code RiskSource}. A wrapper passes them on with this. */
+    /**
+     * Returns the risks of a component, or none if it is not a {@code RiskSource}. Wrappers use this method to
+     * delegate.
+     */
     static List<Risk> of(@Nullable Object part) {
         try {
             return part instanceof RiskSource source ? List.of(source.risks().toArray(Risk[]::new)) : List.of();
-        } catch (RuntimeException e) { // it must not hide the risks of other parts
+        } catch (RuntimeException e) { // one failing source must not hide the other risks
             return List.of(new Risk(Risk.Kind.OTHER, "a RiskSource cannot report its risks: " + e));
         }
     }

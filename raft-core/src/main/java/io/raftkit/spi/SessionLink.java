@@ -23,13 +23,13 @@ public interface SessionLink {
     CompletableFuture<Applied> applyRequest(Bytes request, ClusterId only);
 
     /**
-     * Like {@code RaftAccess.events}, but returns the events of all state machines, each with an internal address. By
-     * default, it fails with {@link UnsupportedOperationException}.
+     * Like {@code RaftAccess.events}, but returns the events of all state machines, each with the internal prefix that
+     * identifies its state machine. By default, it fails with {@link UnsupportedOperationException}.
      */
     default CompletableFuture<List<Published>> eventsOfAll(long index) {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException(getClass().getName()
-                        + " has no events of named state machines: let it pass eventsOfAll on to the link of a node"));
+                        + " has no events of named state machines: delegate eventsOfAll to the SessionLink of a node"));
     }
 
     /** The cluster that requests go to; {@link ClusterId#NONE} until it is known. */

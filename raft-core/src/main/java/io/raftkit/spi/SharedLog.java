@@ -43,22 +43,22 @@ public interface SharedLog extends AutoCloseable {
     LogStore open(GroupId group);
 
     /**
-     * Removes a replica for good.
+     * Removes a replica permanently.
      *
      * @throws IllegalStateException if the group has no replica, or it is open
      */
     void remove(GroupId group);
 
     /**
-     * About how many bytes the entries of all replicas take that are not compacted. A host asks after each {@link
-     * DiskListener#synced} to keep its {@code maxLogBytes}, so this must be cheap. With the default, 0, only the
-     * settings of each group bound the log.
+     * The approximate total size of all replicas' uncompacted entries, in bytes. A host calls this after each
+     * {@link DiskListener#synced} to enforce its {@code maxLogBytes}, so this must be cheap. With the default, 0, only
+     * the settings of each group bound the log.
      */
     default long entryBytes() {
         return 0;
     }
 
-    /** The part of one group in {@link #entryBytes()}; 0 if it has no replica. */
+    /** One group's share of {@link #entryBytes()}; 0 if it has no replica. */
     default long entryBytes(GroupId group) {
         return 0;
     }

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public interface SnapshotStore extends AutoCloseable {
     /**
-     * A node begins to use the store. Called once, before any other method but {@link #isDurable}. A store that keeps
+     * Claims the store for a node. Called once, before any other method but {@link #isDurable}. A store that keeps
      * files must lock its directory, and refuse one with the snapshots of another node or group: they would replace
      * this node's log.
      *
@@ -34,7 +34,7 @@ public interface SnapshotStore extends AutoCloseable {
     default void claim(GroupId group, NodeId node) throws IOException {}
 
     /**
-     * Names the incarnation of the node's log, to be stored with each snapshot that is written or received from now on.
+     * Sets the incarnation of the node's log, to be stored with each snapshot that is written or received from now on.
      * A node calls it once, after {@link #claim}; restoring a backup does not. By default, does nothing.
      */
     default void recordIncarnation(Incarnation incarnation) {}
@@ -63,7 +63,7 @@ public interface SnapshotStore extends AutoCloseable {
     /**
      * Reads the state in a snapshot. The stream verifies the checksum before it returns the last byte.
      *
-     * @throws IOException if the snapshot was deleted or is damaged; also from the stream
+     * @throws IOException if the snapshot was deleted or is corrupt; also from the stream
      */
     InputStream open(Snapshot snapshot) throws IOException;
 
@@ -80,7 +80,7 @@ public interface SnapshotStore extends AutoCloseable {
      * Reads the state from {@code offset} on. By default, this reads and skips the bytes before.
      *
      * @param offset from 0 to the length of the state
-     * @throws IOException if the snapshot was deleted or is damaged; also from the stream
+     * @throws IOException if the snapshot was deleted or is corrupt; also from the stream
      */
     default InputStream open(Snapshot snapshot, long offset) throws IOException {
         InputStream source = open(snapshot);
@@ -111,8 +111,9 @@ public interface SnapshotStore extends AutoCloseable {
     }
 
     /**
-     * Deletes the intact snapshots whose last entry is before {@code index}, even the latest. A node with a state on disk
-     * calls this once its log no longer continues them. Open streams fare as when a newer snapshot replaces theirs.
+     * Deletes the intact snapshots whose last entry is before {@code index}, even the latest. A node with a state on
+     * disk calls this once it has compacted the entries that follow those snapshots. Open streams behave as they do
+     * when a newer snapshot replaces the snapshot being read.
      *
      * <p>By default, does nothing: the snapshots stay until newer ones replace them.
      */
@@ -124,9 +125,10 @@ public interface SnapshotStore extends AutoCloseable {
     }
 
     /**
-     * Whether committed snapshots outlast the process; true by default. If they do not, a node whose {@linkplain
-     * LogStore#isDurable log does} drops no entries behind them. The answer never changes, and may be asked for at any
-     * time, also before {@link #claim}. A store that wraps another one returns that store's answer.
+     * Whether committed snapshots outlast the process; true by default. If not, a node with a
+     * {@linkplain LogStore#isDurable durable log} does not compact the log after a snapshot. The answer never changes,
+     * and may be asked for at any time, also before {@link #claim}. A store that wraps another one returns that store's
+     * answer.
      */
     default boolean isDurable() {
         return true;
@@ -139,7 +141,8 @@ public interface SnapshotStore extends AutoCloseable {
 
     /**
      * Replaces the node's note on its state, atomically and as durably as a snapshot. The note has at most 64 KiB, and
-     * says that the other members have outvoted this one. By default, does nothing: a restart then forgets that.
+     * records that this node's state has diverged from the majority. By default, does nothing: a restart then forgets
+     * the divergence.
      */
     default void saveNote(Bytes note) throws IOException {}
 

@@ -24,7 +24,8 @@ public record SnapshotStream(Snapshot snapshot, InputStream state) implements Cl
     /**
      * The group of which a backup was made.
      *
-     * @param isOfLoneNode whether the name is known to be the setting {@code group} of a node without a host
+     * @param isOfLoneNode whether the backup is known to come from a standalone node, rather than from a group on a
+     *     host
      */
     public record Origin(GroupId group, boolean isOfLoneNode) {
         /** The encoded form: a byte for {@code isOfLoneNode}, and the name. */

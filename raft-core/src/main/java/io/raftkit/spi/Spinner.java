@@ -32,7 +32,7 @@ public final class Spinner {
     /** Work is rare if two waits begin at least this far apart. */
     private static final long IDLE_NANOS = 10_000_000;
 
-    /** More waits than a heartbeat causes. */
+    /** How many waits skip spinning after an idle period. Exceeds the number of waits that one heartbeat causes. */
     private static final int WAITS_AFTER_IDLE = 8;
 
     private final LongSupplier clock;

@@ -37,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Pass on the node's own streams. You may write and read other bytes before and after the files. Behind another
- * stream, with another snapshot store or across file systems, the files are copied, with the same result.
+ * <p>Pass the streams that the node provides, without wrapping them. You may write and read other bytes before and
+ * after the files. With a wrapped stream, with another snapshot store or across file systems, the files are copied,
+ * with the same result.
  *
  * <p>Only the names of the files are kept, without directories. A name has up to 200 ASCII letters, digits, dots,
  * hyphens and underscores, does not end with a dot, and is not that of a Windows device. Not thread-safe.
@@ -173,11 +174,11 @@ public final class StateFiles {
     }
 
     /**
-     * Creates the files that {@link #writeTo} wrote, verified and durable. Reads nothing after them, and leaves {@code
-     * source} open. After a failure or a crash, the directory has some of the files: delete it.
+     * Creates the files that {@link #writeTo} wrote, verified and durable. Reads nothing after them, and leaves
+     * {@code source} open. After a failure or a crash, the directory has some of the files: delete it.
      *
      * @param directory is created if it is missing; must not contain any of the files
-     * @throws IOException also if the stream is damaged, or names a file outside the directory
+     * @throws IOException also if the stream is corrupt, or names a file outside the directory
      */
     public static void restore(InputStream source, Path directory) throws IOException {
         DataInputStream data = new DataInputStream(source);

@@ -13,6 +13,29 @@ import java.util.function.Consumer;
 /**
  * The application: applies the commands in the log, and answers queries.
  *
+ * <pre>{@code
+ * class Counter implements StateMachine {
+ *     private long count;
+ *
+ *     public Bytes apply(ApplyContext context, Bytes command) {
+ *         return Bytes.utf8(Long.toString(++count));
+ *     }
+ *
+ *     public Bytes query(Bytes query) {
+ *         return Bytes.utf8(Long.toString(count));
+ *     }
+ *
+ *     public Capture capture() {
+ *         long captured = count; // a copy, because the capture is written later
+ *         return target -> new DataOutputStream(target).writeLong(captured);
+ *     }
+ *
+ *     public void restore(InputStream source) throws IOException {
+ *         count = new DataInputStream(source).readLong();
+ *     }
+ * }
+ * }</pre>
+ *
  * <p>It must be deterministic: the same commands in the same order give the same state and results on every server. All
  * methods except {@link #check} and {@link Capture#writeTo} are called on the node's apply loop, one at a time. An
  * exception from {@link #apply} stops the node; return errors of the application as results.
@@ -37,7 +60,7 @@ public interface StateMachine extends TimerSource<Bytes> {
      * tells every node that the command is valid, so that a node that cannot read it may stop instead of skipping it.
      *
      * <p>Called on the threads of clients, concurrently with all other methods: it must not use the state, and must not
-     * block. A state machine that wraps another must pass this call on. By default, nothing is checked.
+     * block. A state machine that wraps another must delegate this call. By default, nothing is checked.
      *
      * @return the application version that the command needs, 0 for any: it is refused until all members have declared
      *     that version. Empty if the command was not checked
@@ -52,10 +75,10 @@ public interface StateMachine extends TimerSource<Bytes> {
 
     /**
      * Answers a slow query in two steps, so that it holds up no commands: this method takes an immutable view of the
-     * present state, and must be fast; the result computes the answer on another thread. The consistency is that of
+     * current state, and must be fast; the result computes the answer on another thread. The consistency is that of
      * {@link #query}. Called first for every query; an exception fails that query only.
      *
-     * <p>A wrapper passes the call on. Behind one that does not, {@link #query} gets all queries.
+     * <p>A wrapper should delegate this call. Otherwise {@link #query} answers all queries.
      *
      * @return empty, as by default, to let {@link #query} answer
      */
@@ -64,7 +87,7 @@ public interface StateMachine extends TimerSource<Bytes> {
     }
 
     /**
-     * Captures the present state. This must be fast, because the node applies nothing meanwhile. The capture is written
+     * Captures the current state. This must be fast, because the node applies nothing meanwhile. The capture is written
      * later, while the node applies further commands.
      */
     Capture capture();
@@ -79,8 +102,8 @@ public interface StateMachine extends TimerSource<Bytes> {
     default void sessionEnded(ApplyContext context, long session) {}
 
     /**
-     * The state machines, typed or not, to which this one passes its calls; none by default. A wrapper returns them, so
-     * that a node refuses to start with one that another node uses or has used. May be called on any thread.
+     * The state machines, typed or not, to which this one delegates; none by default. A wrapper returns them, so that a
+     * node refuses to start with an instance that another node uses or has used. May be called on any thread.
      */
     default List<?> wrappedStateMachines() {
         return List.of();
@@ -90,22 +113,26 @@ public interface StateMachine extends TimerSource<Bytes> {
      * The part of a result that must be equal on all servers; by default all of it. The leader compares checksums of
      * these parts, see {@code RaftConfig.compareReplicas}. Leave out what may legitimately differ, such as the text of
      * a refusal, and keep what says that the command was refused. Called after each {@link #apply}, so it must be
-     * cheap. A wrapper passes the call on.
+     * cheap. A wrapper should delegate this call.
      */
     default Bytes comparedPart(Bytes command, Bytes result) {
         return result;
     }
 
     /**
-     * Whether a command has passed {@link #check}. All nodes agree on whether it has, but each compares the version
-     * with its own. So use this only to choose how to read a command, never for its effect.
+     * Whether a command has passed {@link #check}. All nodes agree on whether it was checked, but {@code YES} and
+     * {@code BY_EARLIER_VERSION} depend on the local node's version. So use this only to choose how to read a command,
+     * never for its effect.
      */
     enum Checked {
         /** It was not checked, or was appended below feature level 2. It may be any bytes. */
         NO,
-        /** By the application version that this node declares, or by a later one. */
+        /** Checked by the application version that this node declares, or by a later one. */
         YES,
-        /** By an earlier application version than this node declares. It may have fields that were removed since. */
+        /**
+         * Checked by an earlier application version than this node declares. The command may have fields that were
+         * removed since.
+         */
         BY_EARLIER_VERSION
     }
 
@@ -117,12 +144,13 @@ public interface StateMachine extends TimerSource<Bytes> {
      * @param timestamp the leader's clock when the command was proposed, in milliseconds since 1970. It is the same on
      *     every server and never decreases; a state machine must not use any other clock
      * @param session the client's session; 0 if the command was proposed without one
-     * @param applicationVersion the lowest version that all members have declared by {@code
-     *     RaftNodeBuilder.applicationVersion}, when the command was proposed; 0 if one has not. It never decreases
+     * @param applicationVersion the lowest version that all members have declared by
+     *     {@code RaftNodeBuilder.applicationVersion}, when the command was proposed; 0 if one has not. It never
+     *     decreases
      * @param publisher takes the events of {@link #publish}
      * @param features the cluster's {@linkplain Levels#features feature level} when the command was proposed. It never
-     *     decreases. RaftKit's own layers choose their rules by it, so a wrapper must pass it on
-     * @param checked whether the command has passed {@link StateMachine#check}; a wrapper must pass it on
+     *     decreases. RaftKit's own layers choose their rules by it, so a wrapper must preserve it
+     * @param checked whether the command has passed {@link StateMachine#check}; a wrapper must preserve it
      */
     record ApplyContext(
             long index,

@@ -4,11 +4,12 @@ import io.raftkit.model.Bytes;
 import java.util.function.BiConsumer;
 
 /**
- * A state machine, typed or not, that can list its data. The members of a cluster compare the rows with which they have
- * begun, because the log carries only changes. The base classes for MapDB and RocksDB implement this.
+ * A state machine, typed or not, that can list its data. The members of a cluster compare their initial rows, because
+ * the log replicates only changes and would never correct a difference in the initial state. The base classes for MapDB
+ * and RocksDB implement this.
  *
- * <p>Without it, a state on the heap is compared by a capture, and one on disk not at all. Implement it if captures of
- * equal states differ in more than their order, for example by a timestamp.
+ * <p>Without this interface, a state on the heap is compared through its capture, and a state on disk is not compared.
+ * Implement it if captures of equal states differ in more than their order, for example by a timestamp.
  */
 public interface StateRows {
     /**

@@ -11,16 +11,16 @@ import java.util.Optional;
  */
 public interface TimerSource<C> {
     /**
-     * The earliest timer of the present state; empty if there is none. A {@linkplain NodeListener#leaderReady ready
-     * leader} proposes its command, without a session, once the time of the log has reached it. It proposes one at a
-     * time, with a pause of 10 ms, and tries again after a refusal.
+     * The earliest timer of the current state; empty if there is none. A {@linkplain NodeListener#leaderReady ready
+     * leader} proposes its command, without a session, once the timer is due by the clock that timestamps log entries.
+     * It proposes one at a time, with a pause of 10 ms, and tries again after a refusal.
      *
      * <p>The command may be committed twice, after its timer was cancelled, or early if the leader or its clock has
      * just changed. So {@code apply} must check by {@code ApplyContext.timestamp()} what is due, and then remove or
      * move the timer.
      *
      * <p>Called often on the apply loop: it must be cheap, must not change the state, and must not use a clock. A
-     * wrapper passes the call on.
+     * wrapper should delegate this call.
      */
     default Optional<TimedCommand<C>> nextTimer() {
         return Optional.empty();

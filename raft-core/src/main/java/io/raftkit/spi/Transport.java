@@ -49,7 +49,7 @@ public interface Transport extends AutoCloseable {
     void reconfigure(ClusterId cluster, List<Endpoint> members, List<Endpoint> others);
 
     /**
-     * Further addresses of servers, as the user has named them at the start of this one. Called once, before the first
+     * Supplies alternative addresses of servers, from this server's startup settings. Called once, before the first
      * {@link #reconfigure}, whose addresses come from the replicated log: they are out of date if servers have moved
      * while this one was down. A host calls it again, with all hints, whenever its groups name other addresses; a
      * server may then have several.
@@ -71,12 +71,13 @@ public interface Transport extends AutoCloseable {
     void send(NodeId to, Envelope envelope);
 
     /**
-     * Whether {@link #send} can take this message as it is; false by default. The node asks only about additions since
-     * 0.1.0. It packs an unknown one into a {@link Message.ProposalResponse}, which receivers from 0.4.0 on unpack, so
-     * all features work either way. From any thread.
+     * Whether {@link #send} can take this message as it is; false by default. The node asks only about message types
+     * added after 0.1.0. It packs an unsupported message into a {@link Message.ProposalResponse}, which receivers from
+     * 0.4.0 on unpack, so all features work either way. From any thread.
      *
      * <p>A transport that encodes with {@code MessageCodec} may always return true, and a wrapper that ignores the
-     * kinds of messages may forward the call. Any other must return false for the messages of future releases.
+     * kinds of messages may forward the call. Any other transport must return false for the messages of future
+     * releases.
      */
     default boolean knowsMessage(Message message) {
         return false;
@@ -109,8 +110,8 @@ public interface Transport extends AutoCloseable {
 
     /**
      * The longest time that running members need, from now on, to try to connect to this server. A node with empty
-     * stores that lists only itself listens that long for its former cluster before it begins a new one. Empty, which
-     * is the default, for a transport without connections: the node then begins at once.
+     * stores that lists only itself waits this long for an existing cluster to connect before it bootstraps a new
+     * cluster. Empty, which is the default, for a transport without connections: the node then bootstraps immediately.
      */
     default Optional<Duration> redialTime() {
         return Optional.empty();
@@ -133,8 +134,8 @@ public interface Transport extends AutoCloseable {
         default void disconnected(NodeId peer) {}
 
         /**
-         * A server of this group has named its cluster, in a handshake or in a message that was refused for it. The
-         * node reports another cluster than its own as a risk.
+         * Reports the cluster id that a server of this group sent in a handshake, or in a message that was refused
+         * because of that id. If the id differs from the node's own, the node reports a risk.
          */
         default void met(NodeId peer, ClusterId cluster) {}
 
@@ -145,8 +146,8 @@ public interface Transport extends AutoCloseable {
         default void congested(NodeId peer) {}
 
         /**
-         * The same for the messages of one group, called once for each group until there is room again. A host then
-         * slows down only that group.
+         * Like {@link #congested(NodeId)}, for the messages of one group, called once for each group until there is
+         * room again. A host then slows down only that group.
          */
         default void congested(NodeId peer, GroupId group) {
             congested(peer);

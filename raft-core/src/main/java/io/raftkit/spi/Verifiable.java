@@ -2,11 +2,12 @@ package io.raftkit.spi;
 
 /**
  * A log store, snapshot store or state machine that finds damage in its files. A node verifies them slowly in the
- * background, reports damage as a risk, and mends it. The shipped stores implement this; a wrapper passes it on.
+ * background, reports damage as a risk, and repairs it. The shipped stores implement this; a wrapper should implement
+ * it by delegating.
  */
 @FunctionalInterface
 public interface Verifiable {
-    /** The same object at each call. A log store is asked only after it has recovered. */
+    /** Returns the verifier, the same instance on every call. On a log store, called only after {@code recover}. */
     Verifier verifier();
 
     /** The verifier of a part, or {@link Verifier#NONE} if it has none. */

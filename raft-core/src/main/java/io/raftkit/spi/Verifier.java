@@ -8,23 +8,23 @@ import java.util.Optional;
 /**
  * Finds and reports damage in the files of a {@link Verifiable} store. Thread-safe.
  *
- * <p>Damage lasts until the node has mended it: for a snapshot store, until the next snapshot is committed; for a state,
- * until the commit after a {@code restore}; for a log, until a compaction has removed it. The store then keeps the
- * damaged files aside. A snapshot store no longer lists a snapshot that was found damaged.
+ * <p>Damage lasts until the node has repaired it: for a snapshot store, until the next snapshot is committed; for a
+ * state, until the commit after a {@code restore}; for a log, until a compaction has removed it. The store then keeps
+ * the damaged files aside. A snapshot store no longer lists a snapshot that was found damaged.
  */
 public interface Verifier {
-    /** Has no files. */
+    /** A verifier that checks nothing, for stores without files. */
     Verifier NONE = () -> () -> -1;
 
     /** Begins a pass over all files, which may change meanwhile. Closing the store releases an unfinished one. */
     Pass begin() throws IOException;
 
-    /** The damage that a pass or any other read has found, and that is not mended yet. Must not block. */
+    /** The damage that a pass or any other read has found, and that is not repaired yet. Must not block. */
     default Optional<String> damage() {
         return Optional.empty();
     }
 
-    /** Sets a task to run, on any thread, when {@link #damage} is no longer empty. It does not block. */
+    /** Sets a task to run, on any thread, when {@link #damage} is no longer empty. The task does not block. */
     default void onDamage(Runnable task) {}
 
     /** The places of damaged files that were set aside, and that the operator has not removed yet. */
@@ -44,14 +44,15 @@ public interface Verifier {
     /** One reading of all files. Used by one thread at a time. */
     @FunctionalInterface
     interface Pass {
-        /** The length of a piece that does not delay other work. */
+        /** The number of bytes to verify per call: small enough not to delay other work. */
         int PIECE_BYTES = 256 << 10;
 
         /**
          * Verifies the next piece.
          *
          * @return the bytes that were read, which may be 0; -1 at the end
-         * @throws IOException if a file cannot be read. Wrong content is no exception, but {@link Verifier#damage}
+         * @throws IOException if a file cannot be read. Corrupt content does not throw; it is reported by
+         *     {@link Verifier#damage}
          */
         long next() throws IOException;
     }
