@@ -14,7 +14,7 @@ public final class DamagedLogException extends StorageException {
     /**
      * Creates the exception.
      *
-     * @param message what is damaged and how to repair it
+     * @param message what is corrupt and how to repair it
      * @param unreadable the lost entries, as far as they can be determined; ascending
      */
     public DamagedLogException(String message, List<Range> unreadable) {

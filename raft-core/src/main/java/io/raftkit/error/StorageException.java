@@ -3,7 +3,7 @@ package io.raftkit.error;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log or snapshot store has failed, is damaged, or belongs to another server or cluster. A failed write stops the
+ * The log or snapshot store has failed, is corrupt, or belongs to another server or cluster. A failed write stops the
  * node.
  */
 public sealed class StorageException extends RaftException permits DamagedLogException, DamagedStateException {

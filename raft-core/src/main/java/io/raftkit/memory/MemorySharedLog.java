@@ -142,7 +142,7 @@ public final class MemorySharedLog implements SharedLog {
         return new StorageException("the log in memory is closed");
     }
 
-    /** One opening of a replica. Once it is closed, it cannot affect a later one. */
+    /** A handle to an open replica. A closed handle cannot affect the replica after it is reopened. */
     private final class View implements LogStore {
         private final GroupId group;
         private final MemoryLogStore log;

@@ -1,4 +1,4 @@
-/** Ports in memory, for first steps, tests and clusters within one process. */
+/** In-memory stores and transport, for first steps, tests and clusters within one process. */
 @NullMarked
 package io.raftkit.memory;
 

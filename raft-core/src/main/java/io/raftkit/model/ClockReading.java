@@ -22,7 +22,7 @@ public record ClockReading(long nanos, long wallClockMillis) {
 
     private static final int MAX_ATTEMPTS = 3;
 
-    /** A wall clock that has moved further than this says nothing, and the nanoseconds would overflow. */
+    /** A larger wall-clock jump counts as unknown elapsed time, because converting it to nanoseconds could overflow. */
     private static final long MAX_MOVE_MILLIS = TimeUnit.DAYS.toMillis(36_525);
 
     /**

@@ -41,16 +41,21 @@ public record Configuration(
         ClusterId clusterId, List<Member> members, List<Member> outgoing, int leaseMillis, Levels levels) {
     private static final byte VERSION = 2;
 
-    /** Ends with the levels. Servers that do not know them refuse it, and must not take part in such a cluster. */
+    /**
+     * The format with the levels appended. Servers that predate levels reject it, which keeps them out of the cluster.
+     */
     private static final byte VERSION_WITH_LEVELS = 3;
 
-    /** The same layout. Servers of feature level 1 accept any level, so only this number makes them refuse. */
+    /**
+     * The same layout as format 3. Servers at feature level 1 do not check the level, so a new format number is needed
+     * to make them reject higher levels.
+     */
     private static final byte VERSION_WITH_LATER_LEVELS = 4;
 
     private static final int LONGS = 16;
     private static final int MEMBER_BYTES = 2 * Short.BYTES + LONGS + 2;
 
-    /** Limit for all members together: many times that of a large cluster, and small enough for every transport. */
+    /** The maximum encoded size of the member list: ample for a large cluster, and small enough for every transport. */
     private static final int MAX_MEMBERS_BYTES = 64 << 10;
 
     public Configuration {
@@ -197,7 +202,7 @@ public record Configuration(
             NodeId owner = owners.put(member.incarnation(), member.id());
             if (owner != null && !member.incarnation().equals(Incarnation.UNKNOWN)) {
                 return Optional.of(owner + " and " + member.id() + " have the same incarnation, " + member.incarnation()
-                        + ": each has a disk of its own");
+                        + ": each member needs its own data directory");
             }
         }
         return Optional.empty();

@@ -1,6 +1,6 @@
 package io.raftkit.model;
 
-/** A record is damaged: its length is impossible or its checksum does not match. */
+/** A record is corrupt: its length is impossible or its checksum does not match. */
 public final class CorruptRecordException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -6,7 +6,7 @@ public enum EntryType {
     NO_OP(1),
     /** A command for the state machine. */
     COMMAND(2),
-    /** A {@link Configuration}, in force as soon as it is appended. */
+    /** A {@link Configuration}, active as soon as it is appended. */
     CONFIGURATION(3),
     /** A request of a session, with a command or without. Only in clusters with {@link Levels#SESSIONS}. */
     SESSION(4);

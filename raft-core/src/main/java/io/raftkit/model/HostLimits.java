@@ -1,20 +1,21 @@
 package io.raftkit.model;
 
 /**
- * The limits that all groups of a host share. Those in the {@link RaftConfig} of each group hold as well. Immutable;
- * start from {@link #DEFAULTS} or {@link #builder()}.
+ * The limits that all groups of a host share. The limits in the {@link RaftConfig} of each group apply as well.
+ * Immutable; start from {@link #DEFAULTS} or {@link #builder()}.
  *
  * @param maxGroups maximum number of replicas on the host; a further one is refused
  * @param memoryBytes maximum heap for the queues of all groups: half for pending requests, a quarter for recent
- *     entries, an eighth each for unprocessed messages and published events. A group gets more only while it holds
- *     less than is left, but always 4 KiB of each. State machines and sessions do not count
+ *     entries, an eighth each for unprocessed messages and published events. A group can take more of a budget only
+ *     while it holds less than remains free, but is guaranteed 4 KiB of each budget. State machines and sessions do not
+ *     count
  * @param maxInFlightBytes maximum size of the entries in flight to one other host, shared in the same way; each group
  *     can always send one entry
  * @param maxSnapshots how many snapshots are taken at a time, and how many are fetched; other groups wait in turn
  * @param snapshotBytesPerSecond maximum rate of all snapshots that the host takes and fetches
  * @param threads how many threads run state machines, listeners and callbacks while none of them blocks
- * @param maxThreads the number to which those threads grow while tasks block; beyond it, other groups wait. The
- *     threads for disk work, and those for snapshots, have the same limit
+ * @param maxThreads the number to which those threads grow while tasks block; beyond it, other groups wait. The threads
+ *     for disk work, and those for snapshots, have the same limit
  */
 public record HostLimits(
         int maxGroups,
@@ -24,7 +25,10 @@ public record HostLimits(
         long snapshotBytesPerSecond,
         int threads,
         int maxThreads) {
-    /** With these, a single busy group has as much room for requests and entries as a lone node. */
+    /**
+     * The default limits. With them, a single busy group has as much room for requests and entries as a standalone
+     * node.
+     */
     public static final HostLimits DEFAULTS = builder().build();
 
     private static final long KIB = 1 << 10;

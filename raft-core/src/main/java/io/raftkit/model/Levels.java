@@ -14,13 +14,13 @@ public record Levels(int features, int application) {
 
     /**
      * Entries are applied by revised rules, for instance those for typed commands and for state machines that share a
-     * log. Earlier entries keep the effect that they had. Begins as soon as all members support it.
+     * log. Earlier entries keep the effect that they had. Activated as soon as all members support it.
      */
     public static final int REVISED_RULES = 2;
 
     /**
-     * The cluster records the shapes of its commands and state, and applies entries by the rules of RaftKit 0.4.0.
-     * Begins as soon as all members support it.
+     * The cluster records the schemas of its commands and state, and applies entries by the rules of RaftKit 0.4.0.
+     * Activated as soon as all members support it.
      */
     public static final int SHAPES = 3;
 
@@ -36,17 +36,17 @@ public record Levels(int features, int application) {
         }
     }
 
-    /** Whether neither number is below the other's. */
+    /** Whether both the feature level and the application version are at least those of {@code other}. */
     public boolean covers(Levels other) {
         return features >= other.features && application >= other.application;
     }
 
-    /** The lower one of each number. */
+    /** The minimum of the two feature levels, with the minimum of the two application versions. */
     public Levels lowest(Levels other) {
         return new Levels(Math.min(features, other.features), Math.min(application, other.application));
     }
 
-    /** The higher one of each number. */
+    /** The maximum of the two feature levels, with the maximum of the two application versions. */
     public Levels highest(Levels other) {
         return new Levels(Math.max(features, other.features), Math.max(application, other.application));
     }

@@ -9,8 +9,8 @@ import java.util.Locale;
  * @param incarnation the incarnation of its storage; a server with another one may neither vote nor acknowledge
  *     entries. {@link Incarnation#UNKNOWN} for a new server that has not connected yet
  * @param suffrage whether its votes and acknowledgements count
- * @param priority 0 to 100; leadership is transferred to the member with the highest priority. Elections do not wait
- *     for it
+ * @param priority 0 to 100; leadership is transferred to the member with the highest priority. Priority does not delay
+ *     elections
  */
 public record Member(NodeId id, String address, Incarnation incarnation, Suffrage suffrage, int priority) {
     private static final int HIGHEST_PRIORITY = 100;

@@ -13,9 +13,10 @@ import java.util.Optional;
  * @param peers the other members, and whether this node is connected to them
  * @param sessions the number of open sessions of clients, in the whole cluster
  * @param isDiskFull whether the disk of the log is full
- * @param differences whether this node was found to differ from other members and, while it leads, which of them were
+ * @param differences the divergences found for this node and, if it is the leader, for the other members
  * @param certificateExpiry when the certificate of its transport expires; empty if the transport knows of none
- * @param isQuiet whether its group is idle on hosts, so that it sends heartbeats only rarely
+ * @param isQuiet whether the node's group runs on hosts and is idle (quiescent), so that it sends heartbeats only
+ *     rarely
  */
 public record NodeGauges(
         List<Follower> followers,
@@ -56,13 +57,13 @@ public record NodeGauges(
     }
 
     /**
-     * Another member, as its leader knows it. A new leader counts from the start of the log until the member answers.
+     * A follower's progress as seen by the leader. Until the follower answers, a new leader assumes it has no entries.
      *
      * @param matchIndex the last entry that is known to be durable there
      * @param missingEntries the entries that it lacks
      * @param missingBytes their approximate size
      * @param behind the approximate age of the oldest of them
-     * @param silence the time since its last message or, while it is quiet, the last beat of its host
+     * @param silence the time since its last message or, while the group is idle, the last heartbeat of its host
      */
     public record Follower(
             NodeId id, long matchIndex, long missingEntries, long missingBytes, Duration behind, Duration silence) {}

@@ -13,8 +13,8 @@ import java.time.Duration;
  * @param withoutLeader the time since a leader was last known, or since the node was started; zero if one is known
  * @param reason what is wrong, such as {@code n1 has known no leader for 12 s: n2 and n3 are not connected}; empty if
  *     nothing is. A node that is ready may have a problem as well, such as a full disk or a {@link ReplicaDifference}
- * @param cause the first problem that {@code reason} names, for programs and metrics. Another cluster is named in the
- *     reason, but is a {@link Risk} and no cause
+ * @param cause the first problem that {@code reason} names, for programs and metrics. Contact with a foreign cluster
+ *     appears in {@code reason} and as a {@link Risk}, but has no cause of its own
  */
 public record NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader, String reason, Cause cause) {
 
@@ -28,7 +28,10 @@ public record NodeHealth(boolean isLive, boolean isReady, Duration withoutLeader
         REMOVED,
         /** The node has lost its data, and is not re-added yet. */
         LOST_DATA,
-        /** The node is new: its cluster has not begun, or has not added it. On a host also: its cluster is superseded. */
+        /**
+         * The node is new, and its cluster has not bootstrapped or has not added it. On a host, also used if a recovery
+         * or restore has superseded the node's cluster.
+         */
         NOT_A_MEMBER,
         /** The disk of the log is full. */
         LOG_DISK_FULL,

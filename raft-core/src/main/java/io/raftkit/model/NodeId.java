@@ -17,7 +17,7 @@ public record NodeId(String value) implements Comparable<NodeId> {
         }
     }
 
-    /** Without a regular expression, because each message contains an id. Groups have the same rule. */
+    /** Validates a node id or group id. Avoids a regular expression, because this runs for every message. */
     static boolean isValid(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param firstIndex the first entry in the log; {@code lastIndex + 1} if the log is empty
  * @param lastIndex the last entry in the log
  * @param snapshotIndex the last entry that the latest snapshot covers; 0 if there is no snapshot
- * @param configuration the configuration in force; without members before the cluster is bootstrapped
- * @param configurationIndex the entry that holds the configuration; 0 if there is none. A membership change must name
- *     it
+ * @param configuration the configuration in effect; without members before the cluster is bootstrapped
+ * @param configurationIndex the entry that holds the configuration; 0 if there is none. A membership change must pass
+ *     this index
  */
 public record NodeStatus(
         NodeId id,

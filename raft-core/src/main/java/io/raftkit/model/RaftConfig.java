@@ -102,7 +102,7 @@ public record RaftConfig(
         require(snapshotGrowth >= 0, "snapshotGrowth", snapshotGrowth, "at least 0");
     }
 
-    /** Settings with fixed limits for snapshots. */
+    /** Settings with {@code snapshotGrowth} 0. */
     public RaftConfig(
             Duration electionTimeout,
             Duration heartbeatInterval,
@@ -152,7 +152,7 @@ public record RaftConfig(
                 0);
     }
 
-    /** Settings with fixed limits for snapshots, with which replicas are compared. */
+    /** Settings with {@code snapshotGrowth} 0 and {@code compareReplicas} true. */
     public RaftConfig(
             Duration electionTimeout,
             Duration heartbeatInterval,
@@ -238,7 +238,7 @@ public record RaftConfig(
         boolean isDefault = snapshotGrowth == DEFAULTS.snapshotGrowth
                 && snapshotEntries == DEFAULTS.snapshotEntries
                 && snapshotLogBytes == DEFAULTS.snapshotLogBytes;
-        return isDefault ? builder : builder.snapshotGrowth(snapshotGrowth); // otherwise it was set, or is 0
+        return isDefault ? builder : builder.snapshotGrowth(snapshotGrowth); // keep an explicit value, or 0
     }
 
     /** A builder with the default values. */
@@ -285,7 +285,10 @@ public record RaftConfig(
         private boolean compareReplicas = true;
         private @Nullable Double snapshotGrowth;
 
-        /** Counts unless {@link #snapshotGrowth} is set, so that the order of the calls does not matter. */
+        /**
+         * The growth factor to use unless {@link #snapshotGrowth} is set, so that the order of the calls does not
+         * matter.
+         */
         private double impliedGrowth = 4;
 
         private Builder() {}
@@ -350,14 +353,20 @@ public record RaftConfig(
             return this;
         }
 
-        /** See {@link RaftConfig#snapshotEntries()}; default 100 000. Changes the default of the growth to 0. */
+        /**
+         * See {@link RaftConfig#snapshotEntries()}; default 100 000. Changes the default of {@code snapshotGrowth} to
+         * 0.
+         */
         public Builder snapshotEntries(long value) {
             snapshotEntries = value;
             impliedGrowth = 0;
             return this;
         }
 
-        /** See {@link RaftConfig#snapshotLogBytes()}; default 256 MiB. Changes the default of the growth to 0. */
+        /**
+         * See {@link RaftConfig#snapshotLogBytes()}; default 256 MiB. Changes the default of {@code snapshotGrowth} to
+         * 0.
+         */
         public Builder snapshotLogBytes(long value) {
             snapshotLogBytes = value;
             impliedGrowth = 0;

@@ -16,7 +16,9 @@ public final class RaftKitVersion {
         return CURRENT;
     }
 
-    /** The manifest of a shaded jar has the application's version. A resource moves with a relocated package. */
+    /**
+     * Reads the version from a resource, which survives shading. A shaded jar's manifest has the application's version.
+     */
     private static String read() {
         try (InputStream file = RaftKitVersion.class.getResourceAsStream("version.txt")) {
             return file == null ? UNKNOWN : new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();

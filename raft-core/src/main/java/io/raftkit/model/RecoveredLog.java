@@ -117,7 +117,8 @@ public record RecoveredLog(
         }
 
         /**
-         * Skips the next entries, which are not read: no term begins among them.
+         * Skips to {@code last} without reading the entries. All skipped entries must have the same term as the
+         * preceding entry.
          *
          * @throws IllegalStateException if {@code last} is of another term, or before the last entry
          */

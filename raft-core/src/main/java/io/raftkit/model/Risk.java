@@ -4,11 +4,11 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A lasting condition that endangers the data or its availability, although the node may still serve. A risk changes no
- * probe: {@link NodeHealth} has the conditions that do.
+ * A lasting condition that endangers the data or its availability, although the node may still serve. Risks do not
+ * affect liveness or readiness: for those, see {@link NodeHealth}.
  *
  * @param kind the kind, for programs and metrics
- * @param description what is wrong, where, and how to mend it
+ * @param description what is wrong, where, and how to repair it
  */
 public record Risk(Kind kind, String description) {
 
@@ -17,16 +17,16 @@ public record Risk(Kind kind, String description) {
         /** Snapshots cannot be taken, sent or stored. */
         SNAPSHOTS_FAIL,
 
-        /** A stored file is damaged. */
+        /** A stored file is corrupt. */
         DAMAGE,
 
         /** The state machines of members have given different results: see {@link ReplicaDifference}. */
         REPLICAS_DIFFER,
 
-        /** Another cluster takes this server for its member, or has a server that this one lists. */
+        /** Another cluster lists this server as a member, or one of this server's peers belongs to another cluster. */
         OTHER_CLUSTER,
 
-        /** A voter is gone or has no replica, so the cluster has one failure less to spare. */
+        /** A voter is gone or has no replica, so the cluster tolerates one failure fewer. */
         VOTER_GONE,
 
         /** A member holds a version back by {@code newestFeatures}, or is not upgraded yet. No alarm. */

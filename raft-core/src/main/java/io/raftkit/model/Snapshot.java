@@ -77,7 +77,7 @@ public record Snapshot(SnapshotMetadata metadata, long sizeBytes, int crc32c) {
         }
     }
 
-    /** The checksum of all that follows it. */
+    /** Computes the checksum of all bytes after the checksum field. */
     private static int checksum(Bytes encoded) {
         CRC32C crc = new CRC32C();
         encoded.slice(Integer.BYTES).update(crc);

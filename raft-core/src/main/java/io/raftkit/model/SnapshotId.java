@@ -11,7 +11,7 @@ package io.raftkit.model;
 public record SnapshotId(LogId lastIncluded, long sizeBytes, int crc32c) {
     public SnapshotId {
         if (sizeBytes < 0) {
-            throw new IllegalArgumentException("a snapshot of " + sizeBytes + " bytes");
+            throw new IllegalArgumentException("sizeBytes of a snapshot must not be negative, but is " + sizeBytes);
         }
     }
 }

@@ -9,7 +9,7 @@ public enum Suffrage {
     VOTER(1),
     /**
      * Receives all entries and serves reads, but does not count. The leader makes it a voter as soon as it has caught
-     * up, unless the cluster has the number of voters that it keeps: then it is a spare.
+     * up, unless the cluster has {@code keepVoters} voters already, in which case the learner remains a spare.
      */
     LEARNER(2),
     /** Receives all entries and serves reads, but does not count until an administrator changes it. */

@@ -31,7 +31,7 @@ final class OfflineLog implements AutoCloseable {
                 diskFull.complete(null);
             }
         };
-        // Level 0 begins no newer format: the node may be started with an earlier version afterwards.
+        // Feature level 0 prevents a format upgrade, because an earlier release may open this log afterwards.
         return log.recover(new LogStore.Context(group, self, loops.open("recovery"), listener, stateIndex, 0));
     }
 
@@ -41,7 +41,7 @@ final class OfflineLog implements AutoCloseable {
         try {
             CompletableFuture.anyOf(done, diskFull).join();
             if (!done.isDone()) {
-                close(); // settles the write: a store that closes does not wait for room
+                close(); // completes or fails the write: a closing store does not wait for space
             }
             done.join();
         } catch (CompletionException e) {

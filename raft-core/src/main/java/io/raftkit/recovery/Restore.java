@@ -25,11 +25,11 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Fills the empty stores of a server with a backup, so that it begins a new cluster. Needs no state
- * machine. {@code Backups} of raft-server does this for a data directory.
+ * Fills the empty stores of a server with a backup, so that it begins a new cluster. Needs no state machine.
+ * {@code Backups} of raft-server does this for a data directory.
  *
- * <p>The new cluster has its own id, so it refuses the servers and clients of the former one. Its log, and the time of
- * its log, continue after the last entry of the backup. The sessions in the backup end by their timeouts, and their
+ * <p>The new cluster has its own id, so it refuses the servers and clients of the former one. Its log indexes and
+ * timestamps continue after the last entry of the backup. The sessions in the backup end by their timeouts, and their
  * locks stay held until then.
  */
 public final class Restore {
@@ -49,8 +49,8 @@ public final class Restore {
     }
 
     /**
-     * A restore for one of several first members. Restore the same backup with the same list on each. The cluster
-     * begins when all of them have met, and only if their backups and lists are equal.
+     * A restore for one of several initial members. Restore the same backup with the same list on each. The cluster
+     * begins when all of them have connected to each other, and only if their backups and lists are equal.
      *
      * @throws IllegalArgumentException if {@code self} is not among the members, or an id or address is named twice
      */
@@ -78,7 +78,7 @@ public final class Restore {
      * @param progress called repeatedly with the number of bytes written so far
      * @return the first snapshot of the new cluster; with several members, it has no cluster id yet
      * @throws StorageException if the stores are not empty or in use, or the log cannot be written
-     * @throws IOException if the backup is damaged, or the snapshot cannot be written
+     * @throws IOException if the backup is corrupt, or the snapshot cannot be written
      */
     public Snapshot into(LogStore log, SnapshotStore snapshots, SnapshotStream backup, LongConsumer progress)
             throws IOException {
@@ -111,7 +111,7 @@ public final class Restore {
                 backup.lastIncluded(), backup.index(), first, backup.metadata().timestamp());
     }
 
-    /** The id of the cluster is new because the incarnation is. */
+    /** A single-member configuration. The cluster id is derived from the new incarnation, so it is unique. */
     private Configuration alone(Snapshot backup, Incarnation incarnation) {
         Configuration former = backup.metadata().configuration();
         List<Member> only = List.of(new Member(self.id(), self.address(), incarnation));

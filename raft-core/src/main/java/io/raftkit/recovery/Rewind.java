@@ -27,11 +27,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills empty stores with the beginning of another log, so that a new cluster goes on from before a wrong command. Needs
- * no state machine: the first start applies the entries. {@code raftkit recover --until} does this for a data directory.
+ * Fills empty stores with a prefix of another log (point-in-time recovery), so that a new cluster continues from just
+ * before a harmful command. Needs no state machine: the first start applies the entries. {@code raftkit recover
+ * --until} does this for a data directory.
  *
- * <p>Call {@link #from} or {@link #after} unless the entries begin with the first, then {@link #append} for each entry
- * to keep, and last {@link #beginNewCluster}. If a step fails, delete the files of the stores.
+ * <p>Call {@link #from} or {@link #after} unless the entries begin at index 1, then {@link #append} for each entry to
+ * keep, and last {@link #beginNewCluster}. If a step fails, delete the files of the stores.
  */
 public final class Rewind implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
@@ -92,7 +93,8 @@ public final class Rewind implements AutoCloseable {
     /** Begins after the {@linkplain #positionOf position} of this node's state on disk, which the caller copies. */
     public void after(SnapshotMetadata position) {
         if (last.index() > 0) {
-            throw new IllegalStateException("the log has begun already, and ends at " + last);
+            throw new IllegalStateException(
+                    "call from(..) or after(..) once, before append(..): the log already ends at " + last);
         }
         last = position.lastIncluded();
         timestamp = position.timestamp();
@@ -126,8 +128,8 @@ public final class Rewind implements AutoCloseable {
     }
 
     /**
-     * Ends the log as {@link Survivor#beginNewCluster} does. Terms, the time of the log and with it fencing tokens go
-     * on above those of the entries that are given up.
+     * Appends the new cluster's configuration, like {@link Survivor#beginNewCluster}. Terms, timestamps and therefore
+     * fencing tokens continue above those of the discarded entries.
      *
      * @param formerTerm the last term of the other log
      * @param formerTimestamp the time of its last entry, in milliseconds since 1970

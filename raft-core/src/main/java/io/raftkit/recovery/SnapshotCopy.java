@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The part of a {@link StoreMove} that copies and verifies the snapshots. The source keeps its own. */
+/** The part of a {@link StoreMove} that copies and verifies the snapshots. The source keeps its snapshots. */
 record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopy.class);
 
@@ -37,17 +37,19 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                 }
                 target.claim(group, self);
                 if (source.note().equals(DivergenceMarker.MOVED) && !from.log.equals(to.log)) {
-                    throw StoreMove.refusal(self, "the source's snapshots were moved before: name their present store");
+                    throw StoreMove.refusal(
+                            self, "the source's snapshots were moved before: use their current store as the source");
                 }
                 latest = copy(source, target, log);
-                // If the log stays, this may be a repetition after the node has run on the target.
+                // If only the snapshots move, this may be a retry after the node has run on the target. Keep any
+                // divergence marker that the node has written there.
                 note = from.log.equals(to.log) && markOf(source).isEmpty() ? markOf(target) : markOf(source);
                 target.saveNote(note);
             }
             try (SnapshotStore target = to.snapshots.get()) {
                 target.claim(group, self);
                 verify(target, latest.orElse(null));
-                // The note stays after a rebuild, and then concerns only the snapshots from before it.
+                // The divergence marker remains after a rebuild, but then applies only to older snapshots.
                 long oldest =
                         target.list().stream().mapToLong(Snapshot::index).min().orElse(0);
                 if (!target.note().equals(note)
@@ -74,8 +76,7 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
                 SnapshotStore target = to.snapshots.get()) {
             source.claim(group, self);
             target.claim(group, self);
-            if (!source.equals(target)
-                    && !target.note().equals(DivergenceMarker.MOVED)) { // or they were moved back since
+            if (!source.equals(target) && !target.note().equals(DivergenceMarker.MOVED)) { // not moved back
                 source.saveNote(DivergenceMarker.MOVED);
             }
         }
@@ -84,7 +85,7 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
     /** Returns the snapshot that must now be the target's latest. */
     private Optional<Snapshot> copy(SnapshotStore source, SnapshotStore target, RecoveredLog log) throws IOException {
         List<Snapshot> all = source.list();
-        // Not the log's incarnation, which would vouch for snapshots that the node must refuse.
+        // Keep the snapshots' own incarnation. Recording the log's would make the node accept foreign snapshots.
         target.recordIncarnation(all.isEmpty() ? log.incarnation() : source.incarnationOf(all.get(0)));
         Optional<Snapshot> present = target.latest();
         if (present.isPresent() && !all.contains(present.get()) && !isOwn(present.get(), all, log)) {
@@ -112,7 +113,8 @@ record SnapshotCopy(Stores from, Stores to, GroupId group, NodeId self) {
     private boolean isOwn(Snapshot left, List<Snapshot> all, RecoveredLog log) {
         Configuration configuration = left.metadata().configuration();
         if (RestoredMembers.areIn(configuration)) {
-            // It names neither cluster nor incarnation. Behind the log, it is never restored, whichever backup it is.
+            // A restored snapshot has no cluster id or incarnation to compare. If it is older than the start of the
+            // log, the node never loads it, so its origin does not matter.
             return left.index() < log.base().index()
                     || all.stream()
                             .map(each -> each.metadata().configuration().clusterId())

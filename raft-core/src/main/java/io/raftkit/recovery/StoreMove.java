@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  *   4  give the target term and vote   Moved      in use
  * </pre>
  *
- * <p>Before step 3, a repetition starts over, because the node may have run meanwhile.
+ * <p>If the move is interrupted before step 3, a retry starts from step 1, because the node may have run meanwhile.
  */
 final class StoreMove {
     private static final Logger LOG = LoggerFactory.getLogger(StoreMove.class);
@@ -99,7 +99,7 @@ final class StoreMove {
         requireStored(from, bar.encode());
         release(bar).ifPresent(state -> requireStored(to, state));
         snapshots.barSource();
-        LOG.info("{}/{}: the log is moved and verified, and its old copy is barred", group, self);
+        LOG.info("{}/{}: the log is moved and verified, and no node can start on the old copy", group, self);
     }
 
     private RecoveredLog contentOf(OpenLog source) {
@@ -159,7 +159,7 @@ final class StoreMove {
         }
     }
 
-    /** Returns the term and vote that it has written; empty if the move had ended before. */
+    /** Makes the target usable (step 4). Returns the term and vote written; empty if the move was already complete. */
     private Optional<HardState> release(LogMark.Moved bar) {
         try (OpenLog target = new OpenLog(to)) {
             if (LogMark.of(target.found) instanceof LogMark.Copying mark

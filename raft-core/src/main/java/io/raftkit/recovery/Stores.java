@@ -43,14 +43,14 @@ public final class Stores {
 
     /**
      * Moves entries, term, vote, incarnation and snapshots, so that the node continues on {@code target} as the same
-     * member. A state on disk stays in its place. The copy is compared with the original, which is then barred but not
-     * deleted. At no time can a node start on both logs.
+     * member. A state on disk stays in its place. The copy is compared with the original, which is then marked as
+     * moved, so that no node starts on it, but not deleted. At no time can a node start on both logs.
      *
      * <p>After a failure or a crash, repeat the call. Repeating a finished move changes nothing.
      *
      * @param target empty stores, or those that an earlier move of this node has left
-     * @throws StorageException if the node runs, this log is empty or barred, the target has other data, the copy
-     *     differs, or a store fails
+     * @throws StorageException if the node runs, this log is empty or blocked by another move, the target has other
+     *     data, the copy differs, or a store fails
      */
     public void moveTo(Stores target, GroupId group, NodeId node) {
         try {

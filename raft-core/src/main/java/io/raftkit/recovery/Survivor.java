@@ -38,7 +38,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stores of a stopped member whose cluster has lost the majority of its voters for good.
+ * The stores of a stopped member whose cluster has lost the majority of its voters permanently.
  *
  * <p>{@link #beginNewCluster} appends a configuration to its log in which this server is the only member of a new
  * cluster. The next start applies the whole log. All other servers join with empty stores. Members of the former
@@ -54,9 +54,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Recover one survivor only: the one with the greatest {@link Evidence}. Writes that only the lost members had are
  * missing in it. Its last entries may be writes whose clients never got an answer.
  *
- * <p>For a server without a snapshot store, pass a new {@code MemorySnapshotStore}, or {@code
- * MemoryLogStore.snapshots()} if its log is in memory. Servers that join the new cluster begin with a snapshot, so
- * those with a durable log need a durable snapshot store or a state on disk.
+ * <p>For a server without a snapshot store, pass a new {@code MemorySnapshotStore}, or
+ * {@code MemoryLogStore.snapshots()} if its log is in memory. Servers that join the new cluster begin with a snapshot,
+ * so those with a durable log need a durable snapshot store or a state on disk.
  */
 public final class Survivor implements AutoCloseable {
     private final LogStore log;
@@ -99,7 +99,7 @@ public final class Survivor implements AutoCloseable {
      * Opens the stores of a stopped server and checks them like its next start. Writes nothing, except that a log store
      * may remove a write that a crash has interrupted. The survivor owns the stores: it also closes them if this fails.
      *
-     * @throws StorageException if the server runs, or its data is damaged or belongs to another server
+     * @throws StorageException if the server runs, or its data is corrupt or belongs to another server
      */
     public static Survivor open(GroupId group, NodeId self, LogStore log, SnapshotStore snapshots) {
         return new Survivor(group, self, log, snapshots, null);
@@ -131,8 +131,8 @@ public final class Survivor implements AutoCloseable {
     }
 
     /**
-     * Damage that this server cannot mend without another member; prefer a survivor that has none. Reads the whole state
-     * on disk. Only stores that are {@link io.raftkit.spi.Verifiable} show damage. A state that the other members
+     * Damage that this server cannot repair without another member; prefer a survivor that has none. Reads the whole
+     * state on disk. Only stores that are {@link io.raftkit.spi.Verifiable} show damage. A state that the other members
      * have outvoted counts as damaged.
      */
     public Optional<String> damage() {

@@ -1,4 +1,4 @@
-/** Recovers a cluster that has lost the majority of its voters for good, from the data of one survivor. */
+/** Recovers a cluster that has lost the majority of its voters permanently, from the data of one survivor. */
 @NullMarked
 package io.raftkit.recovery;
 
