@@ -7,11 +7,11 @@ import io.raftkit.model.Risk;
 import java.util.List;
 
 /**
- * The part of {@link HostFacts} that a port adds.
+ * The part of {@link HostFacts} that the client port adds.
  *
- * @param version of RaftKit; empty before 0.4.0
+ * @param version the host's RaftKit version; empty before 0.4.0
  * @param missing the groups whose leaders count the host as a member, although it has no replica
- * @param others all hosts that it has heard of
+ * @param others all other hosts that the host knows
  * @param unconnected the members of its groups to which it cannot send
  */
 public record HostContext(

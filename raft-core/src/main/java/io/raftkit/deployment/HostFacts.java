@@ -7,10 +7,10 @@ import java.util.List;
 /**
  * What a host reports about itself.
  *
- * @param endpoint with its address for other hosts
- * @param zone empty if it names none
+ * @param endpoint the host's id and its address for other hosts
+ * @param zone the rack or data centre; empty if not set
  * @param room how many more replicas it takes; 0 if its disk is full
- * @param growing its marks for recovered groups that still lack voters
+ * @param growing the host's markers for recovered groups that still lack voters
  */
 public record HostFacts(
         Endpoint endpoint,
@@ -28,7 +28,10 @@ public record HostFacts(
         return new HostFacts(endpoint, zone, isDrained, room, replicas, other, growing);
     }
 
-    /** False before 0.4.0. The statuses of such a host have only the role, the leader and the ids of the members. */
+    /**
+     * Whether the host can run {@link Step}s, which needs 0.4.0. The statuses from an older host have only the role,
+     * the leader and the ids of the members.
+     */
     public boolean knowsSteps() {
         return !context.version().isEmpty();
     }

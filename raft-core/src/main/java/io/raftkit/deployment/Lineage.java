@@ -7,16 +7,17 @@ import io.raftkit.model.Snapshot;
 import java.util.UUID;
 
 /**
- * The origin of a recovered or restored cluster, which is part of its id. So every replica and client has it, also
- * after moves, and earlier releases pass it on.
+ * Encodes the ancestry of a recovered or restored cluster in its cluster id. Every replica and client therefore knows
+ * the ancestry, even after moves, and earlier releases preserve it.
  *
  * <pre>
  *   high bits   parent 28 | random 20 | UUID version 4 | random 8 | former voters 4
  *   low bits    UUID variant 2 | random 6 | backup 28 | grandparent 28
  * </pre>
  *
- * <p>Parent, grandparent and backup are hashes; 0 means none. The variant is 3, and that of all other ids is 2. Only
- * descent counts: by generations or clocks, a cluster could outrank a later restore of an older backup.
+ * <p>Parent, grandparent and backup are hashes; 0 means none. These ids have UUID variant 3; all other cluster ids have
+ * variant 2. Only ancestry decides which cluster supersedes another. With generation counters or clocks, a cluster
+ * could wrongly outrank a later restore of an older backup.
  */
 public final class Lineage {
     private static final int HASH_BITS = 28;
@@ -73,7 +74,10 @@ public final class Lineage {
         return (int) (high(cluster) & MAX_VOTERS);
     }
 
-    /** The number of voters that a recovery gives this group, whose last recovery may be unfinished. */
+    /**
+     * The number of voters to restore after a recovery: the current number, or the number before the previous recovery
+     * if that is higher, because that recovery may be unfinished.
+     */
     public static int votersToRegain(Configuration former) {
         return Math.max(former.voters().size(), formerVoters(former.clusterId()));
     }
@@ -86,7 +90,7 @@ public final class Lineage {
         return low(cluster) == 0 ? 0 : cluster.value().getMostSignificantBits();
     }
 
-    /** 0 for an id without an origin. */
+    /** The low bits of the id; 0 if the id encodes no ancestry. */
     private static long low(ClusterId cluster) {
         long bits = cluster.value().getLeastSignificantBits();
         return (bits & VARIANT) == VARIANT ? bits : 0;

@@ -8,13 +8,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@code RaftHost} offers to its ports and to the simulation, beyond its API. Thread-safe. */
+/** The internal interface of a {@code RaftHost} for its network ports and the simulation. Thread-safe. */
 public abstract class LocalHost {
     private static volatile @Nullable Function<Object, LocalHost> finder;
 
     protected LocalHost() {}
 
-    /** Called once by {@code RaftHost}, whose public methods must not show this type. */
+    /**
+     * Registers the accessor behind {@link #of}. Called once by {@code RaftHost}, whose public API must not expose this
+     * type.
+     */
     public static void findWith(Function<Object, LocalHost> ofRaftHost) {
         finder = ofRaftHost;
     }
@@ -23,12 +26,15 @@ public abstract class LocalHost {
         return Objects.requireNonNull(finder).apply(raftHost);
     }
 
-    /** Wakes no quiet group. */
+    /** Returns the status of the host and its replicas, without waking idle groups. */
     public abstract HostFacts facts();
 
-    /** The members with which a running replica was told to begin a group; none if it joins one. */
+    /** The initial members with which a running replica bootstraps its group; empty if it joins an existing group. */
     public abstract List<Endpoint> firstMembers(GroupId group);
 
-    /** Does not block, except for {@link Step.Create}: the threads of its callers share their syncs. */
+    /**
+     * Runs a step. Only {@link Step.Create} blocks: it runs on the calling thread, so that concurrent creations share
+     * syncs.
+     */
     public abstract CompletableFuture<Void> run(Step step);
 }

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica, as its host reports it.
  *
- * @param incarnation {@link Incarnation#UNKNOWN} if the host does not tell
+ * @param incarnation {@link Incarnation#UNKNOWN} if the host does not report it
  * @param status null if it does not run
- * @param problem the reason of its health; empty if nothing is wrong
+ * @param problem the reason from the node's health; empty if nothing is wrong
  * @param cluster {@link ClusterId#NONE} if it has not joined one yet, or the host cannot tell
- * @param firstMembers those with which it waits to begin a new group; otherwise none
+ * @param firstMembers the initial members, while the replica is waiting to bootstrap a new group; otherwise empty
  * @param lastTerm the term of its last entry; 0 if it does not run
  * @param isSpare whether it is a learner that gets no vote for now
  * @param isMoving whether its host has begun a move of the group that has not ended, or is the target of one
- * @param cause the cause of its health in lower case; empty if the host does not tell
- * @param isOutvoted whether a majority has another state
+ * @param cause the cause of its health in lower case; empty if the host does not report it
+ * @param isOutvoted whether the replica's state has diverged from that of a majority
  */
 public record ReplicaFacts(
         GroupId group,
@@ -38,7 +38,7 @@ public record ReplicaFacts(
         boolean isMoving,
         String cause,
         boolean isOutvoted) {
-    /** With this, the facts of 10,000 failed replicas fit into a frame. */
+    /** Problem texts are truncated to this length, so that a report of 10,000 failed replicas fits into one frame. */
     private static final int MAX_PROBLEM_CHARACTERS = 400;
 
     public ReplicaFacts {
@@ -116,7 +116,7 @@ public record ReplicaFacts(
                 isOutvoted);
     }
 
-    /** Keeps the members only while the group has not begun. */
+    /** Returns these facts with the initial members, or unchanged if the replica is stopped or has a configuration. */
     public ReplicaFacts withFirstMembers(List<Endpoint> first) {
         return status == null || !members().isEmpty()
                 ? this

@@ -8,16 +8,17 @@ import io.raftkit.model.NodeId;
 import java.util.List;
 
 /**
- * One change that a job asks of one host. It can be repeated, and succeeds only when it is complete. The host checks
- * its conditions itself, because the survey behind it may be outdated.
+ * One operation that an administrative job requests from one host. A step is idempotent, and succeeds only when it is
+ * complete. The host rechecks the preconditions, because the job's view of the deployment may be outdated.
  */
 public sealed interface Step {
     /** Creates this host's replica of a new group. */
     record Create(GroupId group, List<Endpoint> members) implements Step {}
 
     /**
-     * At any member's host: the leader lets the target catch up, and swaps it for the source, which may be dead. If
-     * both are the same host, an empty replica takes the place of a lost one. The source keeps its replica.
+     * Moves a replica; can be sent to any member's host. The leader lets the target catch up, and swaps it for the
+     * source, which may be dead. If both are the same host, an empty replica takes the place of a lost one. The source
+     * keeps its replica.
      */
     record Move(GroupId group, ClusterId cluster, NodeId source, Endpoint target) implements Step {}
 
@@ -31,8 +32,8 @@ public sealed interface Step {
     record MarkDrained(boolean isDrained) implements Step {}
 
     /**
-     * Records on this host, also for a restart, that the successor of a cluster must still grow to so many voters. With
-     * 0, deletes the group's mark.
+     * Durably records that the cluster recovered from {@code parent} must still grow to {@code voters} voters. A value
+     * of 0 deletes the record.
      */
     record MarkGrowing(GroupId group, ClusterId parent, int voters) implements Step {}
 

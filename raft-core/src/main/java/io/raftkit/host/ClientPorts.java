@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The addresses at which hosts serve clients. A host that has one repeats it to its peers, once for all groups. Former
- * peers are remembered, so that a drained host can still send its clients to the others. Thread-safe.
+ * The addresses at which hosts serve clients. Each host periodically sends its client address to its peers, once for
+ * all groups. Former peers are remembered, so that a drained host can still send its clients to the others.
+ * Thread-safe.
  */
 public final class ClientPorts implements SharedTransport.Listener {
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +26,7 @@ public final class ClientPorts implements SharedTransport.Listener {
     private final SharedTransport transport;
     private final Map<NodeId, Endpoint> known = new ConcurrentHashMap<>();
 
-    /** The hosts that were sent the present address since their connection was last lost. */
+    /** The hosts that were sent the current address since their connection was last lost. */
     private final Set<NodeId> told = ConcurrentHashMap.newKeySet();
 
     public ClientPorts(NodeId self, SharedTransport transport) {
@@ -66,7 +67,10 @@ public final class ClientPorts implements SharedTransport.Listener {
         }
     }
 
-    /** Any message of a new peer is answered at once: the move of a small replica takes less than a repetition. */
+    /**
+     * Sends this host's address to a new peer immediately, because moving a small replica can finish before the next
+     * periodic announcement.
+     */
     @Override
     public void received(NodeId from, HostMessage message) {
         boolean isNew = false;

@@ -49,7 +49,7 @@ public final class ClosedReplica {
         this.replica = replica;
     }
 
-    /** The log as this plan opens it. It refuses to be recovered if the node had another one. */
+    /** Opens the plan's log. Its {@code recover} fails if it is not the log that the closed node used. */
     public LogStore log(GroupPlan plan) {
         return new MarkedLog(opener.log(plan), found -> {
             if (!found.incarnation().equals(replica.node().incarnation())) {
@@ -65,7 +65,7 @@ public final class ClosedReplica {
         return opener.snapshots(plan);
     }
 
-    /** Lends out the state machine of a plan, with which a node can still start afterwards. */
+    /** Passes the plan's state machine to {@code use}. The plan can still start a node afterwards. */
     public void withStateMachine(GroupPlan plan, Consumer<StateMachine> use) {
         StateMachine machine = opener.stateMachine(plan);
         try {
@@ -76,8 +76,9 @@ public final class ClosedReplica {
     }
 
     /**
-     * Copies the latest snapshot and the log to a host's directory that has only this group, and has its name only when
-     * it is complete. The copy uses the default stores. A host that is only in memory keeps nothing.
+     * Copies the latest snapshot and the log to a new host directory that contains only this group. The directory gets
+     * its final name only when the copy is complete. The copy uses the default stores. A host that is only in memory
+     * keeps nothing.
      */
     public void copyAside(GroupPlan plan) {
         HostDirectory directory = ports.directory();
@@ -88,7 +89,7 @@ public final class ClosedReplica {
                 Path aside = directory.setAside(replica.group(), replica.node().incarnation());
                 Path draft = aside.resolveSibling(aside.getFileName() + ".new");
                 FileTree.delete(draft);
-                if (Files.exists(aside)) { // a crash came before the removal, and the node has run since
+                if (Files.exists(aside)) { // an outdated copy, left by a crash before the replica's removal
                     DurableFiles.rename(aside, draft);
                     FileTree.delete(draft);
                 }
@@ -131,7 +132,8 @@ public final class ClosedReplica {
             Incarnation created = shared.create(group);
             long covered = snapshots == null ? 0 : copyLatest(snapshots, target, created);
             if (covered < found.base().index()) {
-                throw new IOException("its log begins after entry " + found.base() + ", and no snapshot reaches that");
+                throw new IOException(
+                        "its log begins after entry " + found.base() + ", and no snapshot covers that entry");
             }
             try (LogStore copy = new MarkedLog(shared.open(group), empty -> found.incarnation())) {
                 copy.recover(context);

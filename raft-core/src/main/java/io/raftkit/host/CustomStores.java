@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ties the stores that the application gives to groups to their replicas. The host cannot delete a log outside its
- * directory, so it remembers the incarnation of that log when it removes the replica. Without a directory, it remembers
- * only until it is closed.
+ * Tracks which replica owns each application-supplied store. The host cannot delete a log outside its directory, so it
+ * remembers the incarnation of that log when it removes the replica. Without a directory, it remembers only until it is
+ * closed.
  */
 final class CustomStores {
     private static final Logger LOG = LoggerFactory.getLogger(CustomStores.class);
@@ -45,9 +45,10 @@ final class CustomStores {
     }
 
     /**
-     * Lets a replica use only its own log.
+     * Wraps a log so that recovery checks that it belongs to this replica.
      *
-     * @param joins whether it gets its data from other members, so that it may empty the log of a removed replica
+     * @param joins whether the replica gets its data from other members, so that it may empty the log of a removed
+     *     replica
      */
     LogStore guard(LogStore log, GroupId group, Incarnation replica, boolean joins) {
         LogBinding binding = directory == null ? null : directory.binding(group, replica);
@@ -55,7 +56,8 @@ final class CustomStores {
             boolean isLeftOver =
                     removedLog(group).equals(Optional.of(found.incarnation().toString()));
             Optional<String> known = presentLog(group, replica);
-            // The replica's incarnation, so that emptying is repeated if a crash has undone it.
+            // A cleared log takes the replica's incarnation. If that is already recorded, a crash has undone the
+            // clearing, so clear the log again.
             boolean isEmptied = isLeftOver
                     && known.map(replica.toString()::equals).orElse((joins && !isOnlyCopy(found)) || found.isEmpty());
             if (isLeftOver && !isEmptied && known.isEmpty()) {
@@ -75,7 +77,10 @@ final class CustomStores {
         });
     }
 
-    /** As after a recovery from the log of a removed replica, which then starts with its old call of join(..). */
+    /**
+     * Whether this host is the log's only member, so that the log must not be cleared. This happens when a group is
+     * recovered from a removed replica's log and the application still calls {@code join(..)}.
+     */
     private boolean isOnlyCopy(RecoveredLog log) {
         return log.configurations().stream()
                 .reduce((earlier, later) -> later)
@@ -96,7 +101,10 @@ final class CustomStores {
                 : LogBinding.read(directory.removedLog(group));
     }
 
-    /** Comes before the removal. If a crash prevents that, the replica still knows the log as its own. */
+    /**
+     * Records the log as removed, before the replica is deleted. After a crash in between, the replica can still use
+     * the log.
+     */
     void beginRemoval(GroupId group, Incarnation replica) {
         presentLog(group, replica).ifPresent(log -> {
             if (directory == null) {
@@ -105,7 +113,7 @@ final class CustomStores {
                 try {
                     DurableFiles.write(directory.removedLog(group), Bytes.utf8(log + "\n"));
                 } catch (IOException e) { // a removal must work on a full disk
-                    LOG.warn("{} cannot note the removal of group {}: delete the group's stores", settings, group, e);
+                    LOG.warn("{} cannot record the removal of group {}: delete the group's stores", settings, group, e);
                 }
             }
         });
@@ -124,7 +132,10 @@ final class CustomStores {
         }
     }
 
-    /** Leaves the stores as they are: after a failed first start, they may have the only copy of older data. */
+    /**
+     * Stops tracking a group without deleting its stores, which may hold the only copy of older data after a failed
+     * first start.
+     */
     void forget(GroupId group) {
         deletions.remove(group);
         present.remove(group);

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Stores the {@link FirstMembers} of replicas, with one sync of {@code groups/} that concurrent creations share.
  *
- * <p>Each file has two names. {@code NAME-INCARNATION.first} is beside the replica's directory, so that the same sync
- * makes both durable. It never changes, so replicas with equal members link to one content that is durable already.
+ * <p>Each file has two hard links. {@code NAME-INCARNATION.first} is beside the replica's directory, so that the same
+ * sync makes both durable. It never changes, so replicas with equal members share one file that is already durable.
  * {@code first-members} in the directory is the name that 0.3.0 reads, and takes precedence. Thread-safe.
  */
 final class FirstMemberFiles {
@@ -57,7 +57,7 @@ final class FirstMemberFiles {
         }
     }
 
-    /** False if the file system has no links, or the file is gone or has too many. */
+    /** Creates a hard link. Returns false if links are unsupported, or the file is missing or has too many links. */
     private static boolean link(Path name, Path existing) {
         try {
             Files.createLink(name, existing);
@@ -79,13 +79,15 @@ final class FirstMemberFiles {
                 .flatMap(FirstMembers::decode);
     }
 
-    /** Deletes the name outside the replica's directory. */
+    /** Deletes the hard link outside the replica's directory. */
     void delete(Path replica) throws IOException {
         durable.values().remove(outer(replica));
         Files.deleteIfExists(outer(replica));
     }
 
-    /** Deletes files without a directory, and makes the names durable that a killed process has not synced. */
+    /**
+     * Deletes files whose replica directory is gone, and syncs directory entries that a killed process left unsynced.
+     */
     void recover() throws IOException {
         boolean hasAny = false;
         try (Stream<Path> all = Files.list(groups)) {

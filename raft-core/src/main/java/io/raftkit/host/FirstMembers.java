@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an empty replica finds its group. The host keeps this in a file, so that a restart before the first election does
- * not stop the group from forming.
+ * The initial member list with which an empty replica bootstraps or joins its group. The host keeps this in a file, so
+ * that a restart before the first election does not stop the group from forming.
  *
  * @param members the members of a new group; for a replica that joins, its host and the members to ask
  * @param joinAs null if the replica is one of the first members
@@ -22,7 +22,7 @@ public record FirstMembers(List<Endpoint> members, @Nullable Suffrage joinAs) {
         members = List.copyOf(members);
     }
 
-    /** For a replica that begins no group and asks no one, but waits until a leader contacts it. */
+    /** The member list of a replica that neither bootstraps nor asks to join, but waits until a leader contacts it. */
     public static FirstMembers waiting(Endpoint self) {
         return new FirstMembers(List.of(self), Suffrage.OBSERVER);
     }
@@ -33,7 +33,7 @@ public record FirstMembers(List<Endpoint> members, @Nullable Suffrage joinAs) {
                 .collect(Collectors.joining("", (joinAs == null ? FIRST : joinAs.name()) + "\n", END + "\n"));
     }
 
-    /** Empty if the text is damaged. */
+    /** Empty if the text is corrupt. */
     static Optional<FirstMembers> decode(String text) {
         List<String> lines = text.lines().toList();
         if (lines.size() < 3 || !lines.get(lines.size() - 1).equals(END)) {

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the application has set up a group. Nothing is created or opened yet.
  *
- * @param members null if none were named
+ * @param members the initial members; null if none were set
  * @param log null for the shared log
- * @param snapshots null for the host's
+ * @param snapshots null for the host's default snapshot store
  * @param filling null to leave the stores of a new replica empty
  * @param onRemoval deletes the data of the group's own stores; may be null
  * @param isOfSetup whether the host's {@code groups(..)} sets a state machine, so that the host can start the group
@@ -35,17 +35,17 @@ public record GroupPlan(
     /**
      * Writes to the empty stores of a new replica, and closes them.
      *
-     * @param stores has other objects for the same stores, because each object can be opened once only
+     * @param stores a plan with separate instances of the same stores, because each instance can be opened only once
      */
     public record Filling(GroupPlan stores, BiConsumer<LogStore, SnapshotStore> writer) {}
 
-    /** A part of a group that is given, or is opened in a directory of the replica. */
+    /** The source of a store or state machine: an existing instance, or a function that opens it in a directory. */
     public sealed interface Source<T> {}
 
-    /** A part that the application has created. */
+    /** An instance that the application has created. */
     public record Given<T>(T value) implements Source<T> {}
 
-    /** A part that the host opens. */
+    /** A function that the host calls to open the instance in the replica's directory. */
     public record InDirectory<T>(Function<Path, ? extends T> opener) implements Source<T> {}
 
     /** This plan with other members. */
@@ -58,7 +58,7 @@ public record GroupPlan(
         return new GroupPlan(group, members, stateMachine, log, snapshots, assembly, writer, onRemoval, isOfSetup);
     }
 
-    /** Whether the application has created the object of a store, which can be opened once only. */
+    /** Whether the application supplied a store instance. Such an instance cannot be reopened. */
     public boolean hasGivenStores() {
         return log instanceof Given || snapshots instanceof Given;
     }

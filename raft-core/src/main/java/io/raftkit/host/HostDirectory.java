@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * log/                        the shared log
- * drained, moves/, growing/   see placement.Marks
+ * drained, moves/, growing/   see PlacementFiles
  * groups/host                 the host and its deployment; in the second line, the incarnation of its log
  * groups/NAME.removed         see CustomStores
  * groups/NAME-INCARNATION.first  see FirstMemberFiles
@@ -67,7 +67,7 @@ public final class HostDirectory implements RiskSource {
         return root;
     }
 
-    /** The shared log of the module that provides one. */
+    /** Creates the shared log through the {@link SharedLogProvider} service. */
     public SharedLog log() {
         return provider(SharedLogProvider.class, "raft-storage-mapdb", "log").open(root.resolve("log"));
     }
@@ -76,7 +76,7 @@ public final class HostDirectory implements RiskSource {
         return provider(SharedLogProvider.class, "raft-storage-mapdb", "log").openForCopy(root.resolve("log"));
     }
 
-    /** The snapshot stores of the module that provides them. */
+    /** Returns a factory for snapshot stores, backed by the {@link SnapshotStoreProvider} service. */
     public BiFunction<GroupId, Incarnation, SnapshotStore> snapshotStores() {
         SnapshotStoreProvider provider = provider(SnapshotStoreProvider.class, "raft-snapshot", "snapshots");
         return (group, incarnation) -> provider.open(snapshots(group, incarnation));
@@ -116,7 +116,10 @@ public final class HostDirectory implements RiskSource {
         return groups.resolve(group + ".removed");
     }
 
-    /** Refuses an empty log in place of the one that has the replicas, unless its store has set that one aside. */
+    /**
+     * Refuses to start with a new, empty log while replica directories of the previous log exist, unless the store
+     * itself set the previous log aside as corrupt.
+     */
     void checkLog(Incarnation found, SharedLog log) {
         List<String> owner = owner();
         if (owner.size() < 2
@@ -139,7 +142,7 @@ public final class HostDirectory implements RiskSource {
         }
     }
 
-    /** Refuses the directory of another host or of a lone node, without changing it. */
+    /** Refuses the directory of another host or of a standalone node, without changing it. */
     void checkOwner(HostSettings host) {
         List<String> owner = owner();
         if (!owner.isEmpty() && !owner.get(0).equals(name(host))) {
@@ -153,8 +156,8 @@ public final class HostDirectory implements RiskSource {
     }
 
     /**
-     * Records the owner, and deletes what interrupted removals have left. If the log is not the one that the files were
-     * written with, they are kept: they may be the last copy of a group.
+     * Records the owner, and deletes the directories left by interrupted removals. If the host has a new log, unknown
+     * replica directories are kept: they may be the last copy of a group.
      */
     void adopt(HostSettings host, Incarnation log, Map<GroupId, Incarnation> replicas) {
         List<String> owner = List.of(name(host), log.toString());
@@ -202,7 +205,9 @@ public final class HostDirectory implements RiskSource {
         return host + " of deployment " + host.deployment();
     }
 
-    /** The file is durable before the node of an empty replica starts, see {@link #hasFirstMembers}. */
+    /**
+     * Durably stores a replica's initial members. Must precede the node's first start: see {@link #hasFirstMembers}.
+     */
     void keep(GroupId group, Incarnation incarnation, FirstMembers members) {
         Path file = FirstMemberFiles.inner(of(group, incarnation));
         try {
@@ -212,7 +217,7 @@ public final class HostDirectory implements RiskSource {
         }
     }
 
-    /** False only if it is certain that there is no such file: an empty replica has then never run. */
+    /** Whether the replica's initial members may be on disk. False proves that an empty replica has never run. */
     boolean hasFirstMembers(GroupId group, Incarnation incarnation) {
         return firstMembers.exists(of(group, incarnation));
     }
@@ -246,7 +251,7 @@ public final class HostDirectory implements RiskSource {
                         + " in META-INF/services"));
     }
 
-    /** Those that were found at the start. */
+    /** The risks that were found when the host started. */
     @Override
     public List<Risk> risks() {
         return risks;

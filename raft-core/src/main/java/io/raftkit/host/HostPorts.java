@@ -10,9 +10,9 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports that a host uses. It closes the log, the transport and the event loops.
+ * The stores, transport and event loops of a host. The host closes the log, the transport and the event loops.
  *
- * @param snapshots the snapshot store of each replica; null if groups have none unless they bring one
+ * @param snapshots the snapshot store of each replica; null if the host provides no default store
  * @param directory null if the host has none
  * @param loops null for the host's own threads
  */

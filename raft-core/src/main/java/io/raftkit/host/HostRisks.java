@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The risks of a host. Their number does not grow with that of its groups. */
+/** Summarizes the risks of a host, so that the list stays short however many groups there are. */
 public final class HostRisks {
 
     private static final int MAX_NAMES = 10;
 
     private HostRisks() {}
 
-    /** The shared risks, then for each kind that of the first group, with the names of further groups that have it. */
+    /** Returns the shared risks, then one risk per kind: the first affected group's, plus the other groups' names. */
     public static List<Risk> summary(List<Risk> shared, Map<GroupId, List<Risk>> ofGroups) {
         Map<Risk.Kind, TreeMap<GroupId, Risk>> byKind = new EnumMap<>(Risk.Kind.class);
         ofGroups.forEach((group, risks) -> risks.stream()

@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
  *
  * @param deployment the name that all hosts share
  * @param self its id and address
- * @param zone empty if it names none
- * @param config the default of its groups
+ * @param zone the rack or data centre; empty if not set
+ * @param config the default settings for the host's groups
  * @param limits for all groups together
  * @param maxLogBytes see {@link LogBound}
  * @param random the source of {@link #newRandom}; not used otherwise, because it is not thread-safe

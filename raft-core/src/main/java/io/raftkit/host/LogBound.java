@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the entries of all groups within {@code maxLogBytes}. While there are more, it asks the groups with the longest
- * logs to shorten them, twice a second. A group may decline, and no write is refused, so a lasting excess is a risk.
- * Below the bound, it has no timer. Thread-safe; the rounds run on the disk loop.
+ * Keeps the shared log within {@code maxLogBytes}. While the limit is exceeded, asks the groups with the longest logs
+ * to compact them, twice a second. A group may decline and no write is refused, so a persistent excess is reported as a
+ * risk. No timer runs below the limit. Thread-safe; the periodic checks run on the disk loop.
  */
 public final class LogBound implements Replicas.Observer, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(LogBound.class);
     private static final long ROUND_NANOS = 500_000_000;
     private static final int ROUNDS_UNTIL_RISK = 60;
 
-    /** A group keeps this part of its entries, so that a follower that lags a little needs no snapshot. */
+    /** A group keeps a quarter of its applied entries, so that a follower that lags a little needs no snapshot. */
     private static final int KEPT_DIVISOR = 4;
 
     private record Held(GroupId group, long bytes) {}
@@ -34,7 +34,7 @@ public final class LogBound implements Replicas.Observer, RiskSource {
     private final Replicas replicas;
     private final AtomicBoolean hasRounds = new AtomicBoolean();
 
-    /** The groups that have not got to their last request, so that a blocked one collects no tasks. */
+    /** The groups with a pending compaction request. Prevents requests from piling up for a blocked group. */
     private final Set<GroupId> asked = ConcurrentHashMap.newKeySet();
 
     private volatile List<Risk> risks = List.of();
@@ -83,8 +83,9 @@ public final class LogBound implements Replicas.Observer, RiskSource {
     }
 
     /**
-     * The groups share three quarters of the bound equally, and leave what they do not use to the others. One that
-     * declines counts only with its share, so it does not make the others take snapshot after snapshot.
+     * Returns the groups that exceed their fair share. Three quarters of the limit are divided equally, and unused
+     * shares are redistributed. A group that does not compact is charged only its share, so it cannot force the other
+     * groups to take snapshots constantly.
      */
     private List<Held> beyondTheirShare() {
         List<Held> all = replicas.stored().stream()
@@ -108,7 +109,10 @@ public final class LogBound implements Replicas.Observer, RiskSource {
         }
     }
 
-    /** No alarm, because large states need a long log. Snapshots that fail are a risk of their own. */
+    /**
+     * Reports a risk that raises no alarm, because large states need a long log. Failed snapshots are reported
+     * separately.
+     */
     private void report(List<Held> longest) {
         Set<GroupId> groups =
                 new LinkedHashSet<>(longest.stream().map(Held::group).toList());

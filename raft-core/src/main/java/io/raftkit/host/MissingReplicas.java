@@ -20,15 +20,21 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The groups whose leaders treat this host as a member, although it has no replica of them. A host that has lost its
- * disk finds out only in this way: it has no node that could. Thread-safe.
+ * disk has no nodes left, so the leaders' messages are the only evidence of the loss. Thread-safe.
  */
 public final class MissingReplicas implements SharedTransport.Listener, Replicas.Observer, RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(MissingReplicas.class);
 
-    /** Election timeouts for which a leader's message counts. The leader of a quiet group sends one in every ten. */
+    /**
+     * How long a group counts as missing after a leader's message, in election timeouts. The leader of an idle group
+     * sends a message every ten timeouts.
+     */
     private static final int VALID_TIMEOUTS = 25;
 
-    /** Election timeouts after a removal in which the rest of the group may be removed, or learn of a move. */
+    /**
+     * How long a leader's messages are ignored after a replica's removal, in election timeouts. This gives the other
+     * replicas time to be removed too, or to learn of a move.
+     */
     private static final int TIMEOUTS_AFTER_REMOVAL = 10;
 
     private static final int TIMEOUTS_BETWEEN_WARNINGS = 60;
@@ -51,7 +57,7 @@ public final class MissingReplicas implements SharedTransport.Listener, Replicas
         this.warnedAt = clock.nanoTime() - timeouts(TIMEOUTS_BETWEEN_WARNINGS);
     }
 
-    /** Only leaders count: a replica that is left of a deleted group asks for votes for ever. */
+    /** Considers only messages from leaders, because a leftover replica of a deleted group requests votes forever. */
     @Override
     public synchronized void dropped(NodeId from, GroupId group, Message message) {
         boolean isOfLeader = message instanceof Message.AppendEntries || message instanceof QuietMessage.Mark;
@@ -94,7 +100,7 @@ public final class MissingReplicas implements SharedTransport.Listener, Replicas
         }
     }
 
-    /** A sorted copy. */
+    /** Returns a sorted copy of the groups whose replica is missing. */
     public synchronized Set<GroupId> groups() {
         claims.entrySet()
                 .removeIf(each -> isOver(each.getValue().at(), VALID_TIMEOUTS) || replicas.isStored(each.getKey()));
@@ -117,7 +123,7 @@ public final class MissingReplicas implements SharedTransport.Listener, Replicas
     }
 
     private String remedy() {
-        return "If its disk is only not mounted, start it with that disk. Otherwise let it join again"
+        return "If its data disk is not mounted, mount the disk and restart the host. Otherwise let it join again"
                 + " ('raftkit group repair " + settings.id() + "'), and stop no other member until then";
     }
 }

@@ -36,7 +36,7 @@ final class ParallelClosing {
         loops.await(CompletableFuture.allOf(handovers), handoverTime);
 
         ParallelClosing closing = new ParallelClosing(nodes);
-        // Another thread would wait for the caller, if that is a thread of the node.
+        // If the caller runs on a node's thread, close that node here: a worker would block waiting for the caller.
         List<NodeRuntime> callers =
                 nodes.stream().filter(NodeRuntime::isOwnThread).toList();
         closing.open.removeAll(callers);
@@ -44,7 +44,7 @@ final class ParallelClosing {
         for (int thread = 1; thread < Math.min(MAX_THREADS, nodes.size()); thread++) {
             loop.executeApart(closing::work);
         }
-        closing.work(); // in virtual time, the caller cannot wait for the others
+        closing.work(); // the caller works too, because it cannot wait for workers in virtual time
         loops.await(closing.allClosed, MAX_CLOSING_TIME);
         closing.throwFailure();
     }

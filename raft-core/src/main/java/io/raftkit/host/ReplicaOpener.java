@@ -29,8 +29,8 @@ final class ReplicaOpener {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaOpener.class);
 
     /**
-     * All that the shared log holds of a group with a log of its own. The host then lists the group, and refuses to
-     * start it on the shared log, where it would seem to have lost its data.
+     * The marker stored in the shared log for a group that has a separate log. The marker makes the host list the
+     * group, and prevents a start on the shared log, where the replica would appear to have lost its data.
      */
     private static final HardState HAS_OWN_LOG = new HardState(Long.MAX_VALUE, NodeId.of("own-log"));
 
@@ -122,7 +122,8 @@ final class ReplicaOpener {
     /** Starts the node. Runs {@code whenClosed} after the node and its state machine are closed. */
     NodeRuntime start(FirstMembers members, boolean isNew, Runnable whenClosed) {
         Deque<AutoCloseable> opened = new ArrayDeque<>();
-        // A stored replica also waits like one that joins, but its log may be in use again.
+        // Only a new replica may clear a leftover log. An existing replica can also have joinAs set, but its log may
+        // hold current data.
         boolean joins = isNew && members.joinAs() != null && plan.filling() == null;
         NodeRuntime node;
         try {

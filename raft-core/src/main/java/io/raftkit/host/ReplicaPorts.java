@@ -8,7 +8,7 @@ import io.raftkit.spi.StateMachine;
 import io.raftkit.spi.Transport;
 import org.jspecify.annotations.Nullable;
 
-/** The ports of one node of a host. */
+/** The state machine, stores, transport and event loops of one node on a host. */
 public record ReplicaPorts(
         StateMachine stateMachine,
         LogStore log,

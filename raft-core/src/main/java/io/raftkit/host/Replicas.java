@@ -27,12 +27,18 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The replicas of a host: creates, starts, closes and removes them. From any thread, and several at once. */
+/**
+ * The replicas of a host: creates, starts, closes and removes them. Thread-safe; operations on different groups can run
+ * concurrently.
+ */
 public final class Replicas implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
     private static final Duration MAX_CLOSING_TIME = Duration.ofMinutes(5);
 
-    /** Hears of replicas on the thread that changes them. Starts and closes are reported one at a time. */
+    /**
+     * Receives life cycle events of replicas, on the thread that causes them. Starts and closes are reported one at a
+     * time.
+     */
     public interface Observer {
         default void started(Replica replica) {}
 
@@ -50,13 +56,13 @@ public final class Replicas implements AutoCloseable {
     private final List<Observer> observers = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    /** Changed together with the report to the observers, under the lock of this map. */
+    /** The running replicas. Each update and its notification of observers happen under this map's lock. */
     private final Map<GroupId, Replica> running = new ConcurrentSkipListMap<>();
 
     // Guarded by this object, which is not held while the disk or the application is called.
     private final Map<GroupId, Incarnation> stored = new HashMap<>();
 
-    /** The groups that are being started or removed, each with the end of that. */
+    /** The groups that are being started or removed, each with a future that completes when the operation ends. */
     private final Map<GroupId, CompletableFuture<Void>> busy = new HashMap<>();
 
     private int beingCreated;
@@ -94,8 +100,9 @@ public final class Replicas implements AutoCloseable {
     }
 
     /**
-     * A replica that has never run has promised nothing, and does not know how to find its group. It would wait for
-     * ever, while the application sees that it is stored and does not create it again.
+     * Removes empty replicas whose initial members were never stored. Such a replica would wait forever, and the
+     * application would not create it again because it appears to exist. Removal is safe: the replica has never voted
+     * or acknowledged an entry.
      */
     private void undoInterruptedCreations(HostDirectory directory) {
         new TreeMap<>(ports.log().replicas()).forEach((group, incarnation) -> {
@@ -193,7 +200,7 @@ public final class Replicas implements AutoCloseable {
         throw new IllegalStateException("group " + replica.group() + state);
     }
 
-    /** A replica whose first start fails has promised nothing, and is removed again. */
+    /** Creates and starts a replica. Removes it if the start fails, which is safe because it has not voted yet. */
     private Replica createAndRun(GroupPlan plan) {
         GroupId group = plan.group();
         checkFirstMembers(plan);
@@ -279,7 +286,7 @@ public final class Replicas implements AutoCloseable {
         }
     }
 
-    /** Closes the node of a group, and removes its replica for good. */
+    /** Closes the node of a group, and removes its replica permanently. */
     public void remove(GroupId group) {
         remove(group, () -> {}, () -> {});
     }
@@ -293,12 +300,12 @@ public final class Replicas implements AutoCloseable {
         remove(replica.group(), veto, () -> requireRunning(replica));
     }
 
-    /** Closes the node, lends out its stores, and removes the replica unless that throws. */
+    /** Closes the node, runs {@code work} on its stores, and then removes the replica unless {@code work} throws. */
     public void removeAfter(Replica replica, Consumer<ClosedReplica> work) {
         remove(replica.group(), () -> {}, () -> work.accept(closeNode(replica)));
     }
 
-    /** Closes the node, and lends out its stores. */
+    /** Closes the node, and runs {@code work} on its stores. */
     public void whileClosed(Replica replica, Consumer<ClosedReplica> work) {
         claim(replica.group());
         try {
@@ -343,7 +350,7 @@ public final class Replicas implements AutoCloseable {
         }
     }
 
-    /** The log comes first: a replica that had lost its snapshots or its state could not start. */
+    /** Removes the log before the other files: a crash must not leave a log without its snapshots or state. */
     private void delete(GroupId group, Incarnation incarnation) {
         ports.log().remove(group);
         observers.forEach(observer -> observer.removed(group));
@@ -383,7 +390,10 @@ public final class Replicas implements AutoCloseable {
         }
     }
 
-    /** Lets starts and removals end, closes the nodes, and then what they share. Further calls wait for the first. */
+    /**
+     * Waits for running starts and removals, closes the nodes, and then closes the shared resources. Further calls wait
+     * for the first.
+     */
     @Override
     public void close() {
         CompletableFuture<?>[] unfinished;

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The clusters of the replicas that are stored and have no node. Thread-safe. */
+/** Remembers the cluster ids of replicas that are stored but not running. Thread-safe. */
 public final class StoredClusters implements Replicas.Observer {
     private static final Logger LOG = LoggerFactory.getLogger(StoredClusters.class);
 
@@ -24,12 +24,15 @@ public final class StoredClusters implements Replicas.Observer {
         this.shared = shared;
     }
 
-    /** {@link ClusterId#NONE} if the replica has not run since the host's start, and its log does not tell. */
+    /**
+     * Returns the cluster id, or {@link ClusterId#NONE} if the replica has not run since the host started and its log
+     * has no configuration.
+     */
     public ClusterId of(GroupId group) {
         return clusters.getOrDefault(group, ClusterId.NONE);
     }
 
-    /** Looks into the log of a replica. Only while the host starts, when no other thread opens it. */
+    /** Reads the cluster id from a replica's log. Call only during host startup, when no other thread opens the log. */
     public void read(GroupId group) {
         try (LogStore log = ports.log().open(group)) {
             log.recover(new LogStore.Context(group, settings.id(), shared.disk()))

@@ -19,12 +19,12 @@ import org.slf4j.MDC;
  * while others wait or run costs one insertion into the queue.
  */
 final class Lane implements GroupLoop {
-    /** The key in slf4j's MDC under which the application's log lines find the group. */
+    /** The SLF4J MDC key that holds the group name while a task runs. */
     private static final String MDC_KEY = "raftkit.group";
 
     private static final Logger LOG = LoggerFactory.getLogger(Lane.class);
 
-    /** A turn ends after so many tasks, or with the first task that ends after this time. */
+    /** A turn ends after this many tasks, or with the first task that ends after this time. */
     private static final int TURN_TASKS = 64;
 
     private static final long TURN_NANOS = 1_000_000;
@@ -38,7 +38,7 @@ final class Lane implements GroupLoop {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Timers timers = new Timers();
 
-    /** Whether this lane waits in the pool or has its turn. */
+    /** Whether this lane is queued in the pool or running. */
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     private volatile @Nullable Thread thread;
@@ -112,7 +112,7 @@ final class Lane implements GroupLoop {
     }
 
     private void run(Runnable task, boolean beginsTurn) {
-        Thread.interrupted(); // an interrupt concerns one task only: it would close the files of the next
+        Thread.interrupted(); // a leftover interrupt would close this task's file channels
         try {
             if (beginsTurn) {
                 MDC.put(MDC_KEY, group);
@@ -136,13 +136,13 @@ final class Lane implements GroupLoop {
         watch = new Watch(limit.toNanos(), progress, onHeldUp);
     }
 
-    /** Changes while a long task makes progress. */
+    /** A counter that changes while a long task makes progress. */
     long progress() {
         Watch present = watch;
         return present == null ? 0 : present.progress().getAsLong();
     }
 
-    /** Reports the present task if it has run for the watched time. Returns whether it did. */
+    /** Reports the current task as blocked if it has exceeded the watch limit. Returns whether it was reported. */
     boolean reportIfHeldUp(long nanos) {
         Watch present = watch;
         Thread heldUp = thread;
@@ -168,7 +168,7 @@ final class Lane implements GroupLoop {
         return Thread.currentThread().equals(thread);
     }
 
-    /** The tasks added before still run, unless the time is over first. */
+    /** Closes the lane. Queued tasks still run, unless {@code mostNanos} elapses first. */
     @Override
     public boolean close(long mostNanos) {
         isClosed = true;
@@ -184,7 +184,10 @@ final class Lane implements GroupLoop {
             if (left <= 0) {
                 tasks.clear();
                 Thread heldUp = thread;
-                LOG.warn("{} does not end", name, heldUp == null ? null : new ThreadStack(heldUp));
+                LOG.warn(
+                        "{} is still running a task after the timeout for closing",
+                        name,
+                        heldUp == null ? null : new ThreadStack(heldUp));
                 break;
             }
             try {

@@ -78,7 +78,9 @@ final class LoopView implements GroupLoop {
         return shared.isCurrentThread();
     }
 
-    /** Does nothing: a task that blocks holds up all groups, and in virtual time none does. */
+    /**
+     * Does nothing: a blocked task would stall all groups on the shared loop, and tasks never block in a simulation.
+     */
     @Override
     public void watch(Duration limit, LongSupplier progress, Consumer<@Nullable Throwable> onHeldUp) {}
 
@@ -93,7 +95,7 @@ final class LoopView implements GroupLoop {
                 if (running.tryLock(deadline - nanoTime(), TimeUnit.NANOSECONDS)) {
                     running.unlock();
                 } else {
-                    LOG.warn("{} does not end", name);
+                    LOG.warn("{} is still running a task after the timeout for closing", name);
                 }
                 return isInterrupted;
             } catch (InterruptedException e) {

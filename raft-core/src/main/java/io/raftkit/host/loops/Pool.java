@@ -17,22 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads that give {@link Lane}s their turns, in the order in which these got work.
+ * A thread pool that runs {@link Lane}s in turns, in the order in which they became ready.
  *
  * <p>A thread is <i>active</i> unless it is parked for lack of work. An active thread without a lane is
  * <i>searching</i>. While one searches, no other is woken, so that a burst of tasks costs one wake-up; once it has a
  * lane, it wakes the next if more wait. A thread stops searching before it checks the queue for the last time, and
  * {@link #submit} adds to the queue before it looks for a searching one: no wake-up is lost.
  *
- * <p>A watch looks at the active threads every 25 ms, and allows a further one for each that is blocked. It counts its
- * ticks instead of time, so that a pause of the whole process blocks nothing. Threads end after 5 s without work.
+ * <p>A watchdog inspects the active threads every 25 ms, and allows one extra thread for each blocked thread. The
+ * watchdog counts ticks instead of elapsed time, so that a process pause does not make threads look blocked. Threads
+ * end after 5 s without work.
  */
 final class Pool {
     static final long TICK_NANOS = 25_000_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
 
-    /** A task counts as blocked after so many whole ticks, or at once if its thread waits or sleeps. */
+    /** A task counts as blocked after this many whole ticks, or at once if its thread waits or sleeps. */
     private static final int BLOCKED_TICKS = 2;
 
     private static final long KEEP_ALIVE_NANOS = 5_000_000_000L;
@@ -54,14 +55,14 @@ final class Pool {
     // Guarded by this object.
     private final List<Worker> workers = new ArrayList<>();
 
-    /** The last one to park is woken first: its caches are warm, and the others can end. */
+    /** The most recently parked worker is woken first: its caches are warm, and the others can end. */
     private final Deque<Worker> parked = new ArrayDeque<>();
 
     private boolean isWatched;
     private boolean wasUsed;
     private boolean cannotStartThreads;
 
-    // Used by the watch.
+    // Used by the watchdog.
     private int blockedBefore;
     private boolean isAtLimit;
 
@@ -69,7 +70,7 @@ final class Pool {
      * Creates a pool without threads.
      *
      * @param parallelism the number of active threads that are not blocked
-     * @param clock runs the watch; its tasks never block
+     * @param clock runs the watchdog; its tasks never block
      */
     Pool(String name, int parallelism, int maxThreads, EventLoop clock) {
         this.name = name;
@@ -153,7 +154,7 @@ final class Pool {
                 blocked.add(lane);
             }
         }
-        // If further tasks have blocked, the next ones may as well: then the threads double with each tick.
+        // Allow a second thread per newly blocked task, so that the pool grows quickly while tasks keep blocking.
         int more = Math.max(0, blocked.size() - blockedBefore);
         blockedBefore = blocked.size();
         synchronized (this) {
@@ -184,10 +185,7 @@ final class Pool {
         return workers.size();
     }
 
-    /**
-     * Ends the threads, and waits for them: not for the calling one, and not for those that are blocked for a second.
-     * The lanes must be closed before.
-     */
+    /** Stops the threads, and waits up to a second for all but the calling thread. Close the lanes first. */
     void close() {
         List<Worker> ending;
         synchronized (this) {
@@ -208,7 +206,7 @@ final class Pool {
     }
 
     private final class Worker {
-        // Without the inheritable thread-locals of the group whose task happens to start it.
+        // Does not inherit thread-locals, which belong to whichever group happened to trigger the thread's start.
         final Thread thread = new Thread(null, this::work, name, 0, false);
         final Spinner spinner = new Spinner();
         final AtomicLong begunTasks = new AtomicLong();
@@ -216,7 +214,7 @@ final class Pool {
         volatile @Nullable Lane lane;
         volatile boolean isParked;
 
-        // Used by the watch: the task that it saw last, and for how many ticks.
+        // Used by the watchdog: the task that it saw last, and for how many ticks.
         long seenTask = -1;
         int ticks;
         long seenProgress;
@@ -227,7 +225,7 @@ final class Pool {
             thread.setDaemon(true);
         }
 
-        /** Begins as a searching thread, and so it does after each rest. */
+        /** The worker's main loop. The thread counts as searching when it starts and each time it is unparked. */
         private void work() {
             do {
                 Lane next = search();
@@ -295,7 +293,10 @@ final class Pool {
             }
         }
 
-        /** Returns the lane whose task blocks this thread, if any. Meanwhile the thread has the name of that lane. */
+        /**
+         * Returns the lane whose task blocks this thread, if any. Renames a blocked thread after its lane, for thread
+         * dumps.
+         */
         @Nullable
         Lane inspect() {
             Lane current = lane;

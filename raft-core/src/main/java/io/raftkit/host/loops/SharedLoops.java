@@ -32,10 +32,13 @@ import org.jspecify.annotations.Nullable;
 public final class SharedLoops implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(60);
 
-    /** Disk work mostly waits, so it has at least so many threads however few processors there are. */
+    /** The minimum size of the I/O pool. Disk work mostly waits, so it needs threads even with few processors. */
     private static final int MIN_IO_THREADS = 4;
 
-    /** Each slow query counts as blocked. Hundreds of them at once would take the processors from the raft loop. */
+    /**
+     * Caps the query pool. Each slow query counts as blocked and adds a thread, and hundreds of threads would starve
+     * the raft loop.
+     */
     private static final int QUERIES_PER_THREAD = 4;
 
     private final NodeId host;
@@ -47,7 +50,7 @@ public final class SharedLoops implements AutoCloseable {
     private final Pool snapshot;
     private final Pool query;
 
-    /** The given loops, by purpose. */
+    /** The application-supplied loops that all groups share, by purpose. */
     private final Map<String, EventLoop> shared = new ConcurrentHashMap<>();
 
     /** Runs on the given loops, or if there are none, on threads. */
@@ -109,7 +112,7 @@ public final class SharedLoops implements AutoCloseable {
     private final class View implements EventLoops {
         private final String group;
 
-        /** The last opened first. */
+        /** The open loops, newest first, which is the order for closing them. */
         private final Deque<GroupLoop> loops = new ConcurrentLinkedDeque<>();
 
         View(String group) {
@@ -140,7 +143,7 @@ public final class SharedLoops implements AutoCloseable {
             return own.runWithin(task, most);
         }
 
-        /** Given loops that cannot be waited for, as in virtual time, drop the tasks that have not begun. */
+        /** Closes the group's loops. In virtual time, where waiting is impossible, queued tasks are dropped. */
         @Override
         public void close() {
             boolean isInterrupted = Thread.interrupted();

@@ -4,8 +4,8 @@ import io.raftkit.spi.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers that one group has set on a shared loop. A loop cannot cancel a timer, so {@link #close} takes the task
- * out of each: the shared loop then no longer keeps the group on the heap. Thread-safe.
+ * The timers that one group has set on a shared loop. A loop cannot cancel a timer, so {@link #close} clears each
+ * timer's task, which lets the group be garbage-collected. Thread-safe.
  */
 public final class Timers {
     /** The pending timers, as a doubly linked list. Guarded by this object. */

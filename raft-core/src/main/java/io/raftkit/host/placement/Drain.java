@@ -37,7 +37,7 @@ final class Drain {
     private static final int MOVES_AT_A_TIME = 8;
     private static final int MAX_NAMED = 10;
 
-    private final PlacementContext site;
+    private final PlacementContext context;
     private final Moves moves;
     private final List<Endpoint> targets;
     private final Consumer<DrainProgress> listener;
@@ -63,17 +63,17 @@ final class Drain {
      * @param result completed on the loop; if someone else completes it, no further move begins
      */
     Drain(
-            PlacementContext site,
+            PlacementContext context,
             Moves moves,
             List<Endpoint> targets,
             Consumer<DrainProgress> listener,
             CompletableFuture<Void> result) {
-        this.site = site;
+        this.context = context;
         this.moves = moves;
         this.targets = targets;
         this.listener = listener;
         this.result = result;
-        this.waiting = new ArrayDeque<>(site.replicas().stored());
+        this.waiting = new ArrayDeque<>(context.replicas().stored());
         this.total = waiting.size();
     }
 
@@ -94,20 +94,21 @@ final class Drain {
             Move move = moves.depart(group, choose(group), false);
             underWay++;
             var unused = move.result()
-                    .whenComplete((nothing, failure) -> site.loop().execute(() -> ended(group, move, failure)));
+                    .whenComplete((nothing, failure) -> context.loop().execute(() -> ended(group, move, failure)));
         } catch (RuntimeException e) {
             failed(e);
         }
     }
 
     /**
-     * Continues an unfinished move if there is one. Otherwise the order of the targets depends on the names, so
-     * that a repeated drain finds an empty replica that was created for it. An outgoing voter counts as no member: a
-     * restart may take this host back to a joint configuration that the earlier drain saw ended.
+     * Chooses the target for a group's replica, preferring the target of an unfinished move. Otherwise targets are
+     * ranked by a hash of the group and host names, so that a repeated drain picks the same target and reuses any empty
+     * replica there. An outgoing voter counts as already replaced, because after a restart this host may again see a
+     * joint configuration that has in fact ended.
      */
     private Endpoint choose(GroupId group) {
-        Configuration members = site.running(group).node().monitor().status().configuration();
-        boolean isReplaced = members.member(site.settings().id()).isEmpty();
+        Configuration members = context.running(group).node().monitor().status().configuration();
+        boolean isReplaced = members.member(context.settings().id()).isEmpty();
         Map<NodeId, String> refused = refusals.getOrDefault(group, Map.of());
         List<Endpoint> ranked = targets.stream()
                 .filter(target -> !refused.containsKey(target.id()))
@@ -158,16 +159,16 @@ final class Drain {
         firstFailure = firstFailure == null ? failure : firstFailure;
     }
 
-    /** One call at a time, and apart from the loop, because the listener may block. */
+    /** Calls the progress listener, one call at a time and off the loop, because the listener may block. */
     private void report(DrainProgress progress) {
         isReporting = true;
-        site.loop().executeApart(() -> {
+        context.loop().executeApart(() -> {
             try {
                 listener.accept(progress);
             } catch (RuntimeException e) {
-                LOG.warn("the listener for the drain of {} has failed", site.settings(), e);
+                LOG.warn("the listener for the drain of {} has failed", context.settings(), e);
             } finally {
-                site.loop().execute(() -> {
+                context.loop().execute(() -> {
                     isReporting = false;
                     proceed();
                 });
@@ -176,7 +177,7 @@ final class Drain {
     }
 
     private void finish() {
-        Set<GroupId> left = site.replicas().stored();
+        Set<GroupId> left = context.replicas().stored();
         if (left.isEmpty()) {
             result.complete(null);
             return;
@@ -188,7 +189,7 @@ final class Drain {
         if (!silent.isEmpty()) {
             why += ". If one of " + new TreeSet<>(silent) + " is dead, leave it out of the targets";
         }
-        result.completeExceptionally(new OutcomeUnknownException(site.settings() + " has moved " + moved
+        result.completeExceptionally(new OutcomeUnknownException(context.settings() + " has moved " + moved
                 + " replicas and still has " + left.size() + " (" + names + (left.size() > MAX_NAMED ? ", ..." : "")
                 + "); repeat the drain to continue. " + why));
     }

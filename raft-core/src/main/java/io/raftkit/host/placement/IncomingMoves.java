@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
  * The target's side of moves: creates an empty replica if the application sets up its group.
  *
  * <p>A late or repeated message must not bring back a replica that was removed. So only a request with a ticket creates
- * one. A ticket is a random number that this run of the host has given to one move. It serves once, expires, and is
- * void after any removal of its group. A late request without a ticket only gets a ticket, which the source ignores.
+ * one. A ticket is a random number that this host issues for one move. It is single-use, and becomes invalid after a
+ * timeout, a restart of the host, or any removal of the group's replica. A late request without a ticket only gets a
+ * ticket, which the source ignores.
  */
 final class IncomingMoves {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingMoves.class);
@@ -37,7 +38,7 @@ final class IncomingMoves {
 
     private record Ticket(long number, long issuedAt) {}
 
-    private final PlacementContext site;
+    private final PlacementContext context;
     private final Function<GroupId, GroupPlan> setup;
     private final Function<MoveRequest, Optional<String>> objection;
     private final ProvisionalReplicas provisional;
@@ -51,20 +52,20 @@ final class IncomingMoves {
      * Creates the target's side.
      *
      * @param setup calls the application, which may block, and throws to refuse a group
-     * @param objection why the host does not take a replica
+     * @param objection returns the reason to refuse a replica, or empty to accept it
      */
     IncomingMoves(
-            PlacementContext site,
+            PlacementContext context,
             Function<GroupId, GroupPlan> setup,
             Function<MoveRequest, Optional<String>> objection,
             ProvisionalReplicas provisional) {
-        this.site = site;
+        this.context = context;
         this.setup = setup;
         this.objection = objection;
         this.provisional = provisional;
     }
 
-    /** From any thread. */
+    /** Invalidates the tickets of a group whose replica was removed. Called on any thread. */
     void removed(GroupId group) {
         tickets.keySet().removeIf(key -> key.group().equals(group));
     }
@@ -72,11 +73,11 @@ final class IncomingMoves {
     void received(NodeId from, MoveRequest request) {
         GroupId group = request.group();
         Key key = new Key(from, group, request.move());
-        long now = site.loop().nanoTime();
+        long now = context.loop().nanoTime();
         tickets.entrySet()
                 .removeIf(each -> !creating.containsValue(each.getKey())
-                        && now - each.getValue().issuedAt() >= site.timeouts(TICKET_TIMEOUTS));
-        Optional<Replica> running = site.replicas().running(group);
+                        && now - each.getValue().issuedAt() >= context.timeouts(TICKET_TIMEOUTS));
+        Optional<Replica> running = context.replicas().running(group);
         Optional<String> refusal = objection.apply(request);
         if (refusal.isPresent()) {
             refuse(key, refusal.get());
@@ -84,7 +85,7 @@ final class IncomingMoves {
             answer(key, 0, Incarnation.UNKNOWN, 0);
         } else if (running.isPresent()) {
             describe(key, running.get(), request.cluster());
-        } else if (site.replicas().isStored(group)) {
+        } else if (context.replicas().isStored(group)) {
             refuse(key, "its replica of that group does not run: start it or remove it");
         } else if (request.ticket() == MoveRequest.NO_TICKET) {
             issue(key, now);
@@ -99,7 +100,7 @@ final class IncomingMoves {
                     refuse(key, obstacle.get());
                     endCreation(key);
                 } else {
-                    site.loop().executeApart(() -> create(key, request));
+                    context.loop().executeApart(() -> create(key, request));
                 }
             });
         } else {
@@ -109,7 +110,7 @@ final class IncomingMoves {
 
     private void issue(Key key, long now) {
         if (tickets.size() < MAX_TICKETS || tickets.containsKey(key)) {
-            Ticket ticket = tickets.computeIfAbsent(key, unused -> new Ticket(site.nonce(), now));
+            Ticket ticket = tickets.computeIfAbsent(key, unused -> new Ticket(context.nonce(), now));
             answer(key, ticket.number(), Incarnation.UNKNOWN, 0);
         }
     }
@@ -119,28 +120,28 @@ final class IncomingMoves {
         return ticket != null && ticket.number() == number;
     }
 
-    /** Calls the application and the disk, so it runs apart from the loop. */
+    /** Calls the application and the disk, so it runs off the loop. */
     private void create(Key key, MoveRequest request) {
         try {
-            Replica replica = site.replicas().createWaiting(setup.apply(key.group()), () -> {
+            Replica replica = context.replicas().createWaiting(setup.apply(key.group()), () -> {
                 if (!isValid(key, request.ticket())) {
                     throw new IllegalStateException("the replica was removed since this move began");
                 }
             });
-            site.loop()
+            context.loop()
                     .execute(() ->
                             provisional.created(key.group(), replica.node().incarnation()));
             LOG.info(
                     "{} has created a replica of group {} for a move that {} has begun",
-                    site.settings(),
+                    context.settings(),
                     key.group(),
                     key.source());
             describe(key, replica, request.cluster());
         } catch (RuntimeException e) {
-            LOG.warn("{} refuses group {} from {}: {}", site.settings(), key.group(), key.source(), e.toString());
+            LOG.warn("{} refuses group {} from {}: {}", context.settings(), key.group(), key.source(), e.toString());
             refuse(key, e.getMessage() == null ? e.toString() : e.getMessage());
         } finally {
-            site.loop().execute(() -> endCreation(key));
+            context.loop().execute(() -> endCreation(key));
         }
     }
 
@@ -164,7 +165,7 @@ final class IncomingMoves {
         } else if (!cluster.equals(ClusterId.NONE) && !cluster.equals(expected)) {
             refuse(key, "it has a replica of another group with that name: remove that first");
         } else {
-            site.loop()
+            context.loop()
                     .execute(
                             () -> provisional.offered(key.move(), replica.node().incarnation()));
             answer(key, 0, replica.node().incarnation(), status.lastApplied());
@@ -172,12 +173,12 @@ final class IncomingMoves {
     }
 
     private void answer(Key key, long ticket, Incarnation incarnation, long applied) {
-        site.send(key.source(), new MoveResponse(key.move(), ticket, incarnation, applied, ""));
+        context.send(key.source(), new MoveResponse(key.move(), ticket, incarnation, applied, ""));
     }
 
     private void refuse(Key key, String reason) {
         String text = Endpoint.printable(reason.isEmpty() ? "no reason given" : reason);
         String cut = text.substring(0, Math.min(text.length(), MAX_REFUSAL_LENGTH));
-        site.send(key.source(), new MoveResponse(key.move(), 0, Incarnation.UNKNOWN, 0, cut));
+        context.send(key.source(), new MoveResponse(key.move(), 0, Incarnation.UNKNOWN, 0, cut));
     }
 }

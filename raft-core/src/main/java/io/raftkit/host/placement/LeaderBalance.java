@@ -21,15 +21,15 @@ import java.util.function.Predicate;
 
 /**
  * Spreads leaders evenly. Once in each election timeout, a host tells the others how many groups it leads, and takes
- * groups over from those that lead at least two more. Each such transfer lowers the sum of the squared counts, so the
- * transfers end.
+ * groups over from those that lead at least two more. Each such transfer lowers the sum of the squared counts, so
+ * balancing converges.
  *
- * <p>The host that gains a leader asks for it, because only it knows that its replica runs and is healthy, and how many
- * transfers it takes part in. It first completes a linearizable read, so that the leader, which refuses commands during
- * the transfer, need not wait for it to catch up.
+ * <p>The receiving host requests the transfer, because only that host knows that its replica runs and is healthy, and
+ * how many transfers it takes part in. It first completes a linearizable read, so that the leader, which refuses
+ * commands during the transfer, need not wait for it to catch up.
  */
 final class LeaderBalance {
-    /** Election timeouts after its start in which a host takes over no groups. */
+    /** How long a host waits after startup before it takes over leadership, in election timeouts. */
     private static final int WARM_UP_TIMEOUTS = 5;
 
     /** Election timeouts before a host asks for the same group again. */
@@ -43,11 +43,11 @@ final class LeaderBalance {
 
     private record Transfer(Replica replica, NodeId from) {}
 
-    private final PlacementContext site;
+    private final PlacementContext context;
     private final NodeId self;
     private final Predicate<GroupId> isLeaving;
 
-    /** The counts of other hosts, received since the last round and its transfers. */
+    /** How many groups each other host leads, as reported since the last round's transfers ended. */
     private final Map<NodeId, Integer> counts = new TreeMap<>();
 
     private final Map<GroupId, Long> askedAt = new HashMap<>();
@@ -60,48 +60,51 @@ final class LeaderBalance {
      *
      * @param isLeaving whether this host gives up its replica of a group, and so must not lead it
      */
-    LeaderBalance(PlacementContext site, Predicate<GroupId> isLeaving) {
-        this.site = site;
-        this.self = site.settings().id();
+    LeaderBalance(PlacementContext context, Predicate<GroupId> isLeaving) {
+        this.context = context;
+        this.self = context.settings().id();
         this.isLeaving = isLeaving;
     }
 
     void start() {
-        startedAt = site.loop().nanoTime();
-        site.loop().schedule(site.timeouts(1), this::round);
+        startedAt = context.loop().nanoTime();
+        context.loop().schedule(context.timeouts(1), this::round);
     }
 
     void received(NodeId from, HostMessage.Leading message) {
-        if (underWay.isEmpty() && site.transport().peers().contains(from)) {
+        if (underWay.isEmpty() && context.transport().peers().contains(from)) {
             counts.put(from, message.groups());
         }
     }
 
     private void round() {
-        site.loop().schedule(site.timeouts(1), this::round);
-        int own = (int) site.replicas().running().stream()
+        context.loop().schedule(context.timeouts(1), this::round);
+        int own = (int) context.replicas().running().stream()
                 .filter(replica -> replica.node().monitor().status().isLeader())
                 .count();
         if (own > 1) {
-            site.transport().peers().stream()
-                    .filter(site.transport()::isHost)
+            context.transport().peers().stream()
+                    .filter(context.transport()::isHost)
                     .sorted()
-                    .forEach(peer -> site.transport().send(peer, new HostMessage.Leading(own)));
+                    .forEach(peer -> context.transport().send(peer, new HostMessage.Leading(own)));
         }
-        long now = site.loop().nanoTime();
-        askedAt.values().removeIf(at -> now - at >= site.timeouts(REST_TIMEOUTS));
+        long now = context.loop().nanoTime();
+        askedAt.values().removeIf(at -> now - at >= context.timeouts(REST_TIMEOUTS));
         counts.values().removeIf(count -> count - own < 2);
-        if (!counts.isEmpty() && underWay.isEmpty() && now - startedAt >= site.timeouts(WARM_UP_TIMEOUTS)) {
+        if (!counts.isEmpty() && underWay.isEmpty() && now - startedAt >= context.timeouts(WARM_UP_TIMEOUTS)) {
             plan(own);
             proceed();
         }
         counts.clear();
     }
 
-    /** Takes only this host's share of a surplus, because the other hosts take theirs at the same time. */
+    /**
+     * Plans transfers for only this host's share of another host's excess leaders, because all hosts balance
+     * concurrently.
+     */
     private void plan(int own) {
         Map<NodeId, List<Replica>> candidates = candidates();
-        int hosts = site.transport().peers().size() + 1;
+        int hosts = context.transport().peers().size() + 1;
         Map<NodeId, Integer> least = new HashMap<>();
         counts.forEach((host, count) -> least.put(host, count - Math.max(1, (count - own) / hosts)));
         while (!counts.isEmpty() && planned.size() < TRANSFERS_PER_ROUND) {
@@ -113,7 +116,7 @@ final class LeaderBalance {
             if (led.isEmpty() || count <= least.getOrDefault(host, count) || count - (own + planned.size()) < 2) {
                 counts.remove(host);
             } else {
-                Replica replica = led.remove(site.random().nextInt(led.size()));
+                Replica replica = led.remove(context.random().nextInt(led.size()));
                 if (replica.node().monitor().health().cause() == NodeHealth.Cause.NONE) {
                     planned.add(new Transfer(replica, host));
                     counts.put(host, count - 1);
@@ -125,7 +128,7 @@ final class LeaderBalance {
     /** The groups that this host may take over, by their leader. */
     private Map<NodeId, List<Replica>> candidates() {
         Map<NodeId, List<Replica>> byLeader = new HashMap<>();
-        for (Replica replica : site.replicas().running()) {
+        for (Replica replica : context.replicas().running()) {
             NodeStatus status = replica.node().monitor().status();
             NodeId leader = status.leader();
             if (leader != null
@@ -139,7 +142,7 @@ final class LeaderBalance {
         return byLeader;
     }
 
-    /** In a group with priorities, those decide. */
+    /** Whether this host may take over leadership. Groups with member priorities are excluded from balancing. */
     private boolean mayLead(Configuration configuration) {
         return configuration.isVoter(self)
                 && !configuration.isJoint()
@@ -150,12 +153,12 @@ final class LeaderBalance {
         while (underWay.size() < TRANSFERS_AT_A_TIME && !planned.isEmpty()) {
             Transfer transfer = planned.remove();
             underWay.add(transfer);
-            askedAt.put(transfer.replica().group(), site.loop().nanoTime());
-            site.loop().schedule(site.timeouts(TRANSFER_TIMEOUTS), () -> ended(transfer));
+            askedAt.put(transfer.replica().group(), context.loop().nanoTime());
+            context.loop().schedule(context.timeouts(TRANSFER_TIMEOUTS), () -> ended(transfer));
             var unused = requests(transfer)
                     .readIndex()
                     .whenComplete((answer, failure) ->
-                            site.loop().execute(failure == null ? () -> ask(transfer) : () -> ended(transfer)));
+                            context.loop().execute(failure == null ? () -> ask(transfer) : () -> ended(transfer)));
         }
     }
 
@@ -167,7 +170,7 @@ final class LeaderBalance {
         if (isStillRight) {
             var unused = requests(transfer)
                     .transferLeadership(self, true)
-                    .whenComplete((index, failure) -> site.loop().execute(() -> ended(transfer)));
+                    .whenComplete((index, failure) -> context.loop().execute(() -> ended(transfer)));
         } else {
             ended(transfer);
         }

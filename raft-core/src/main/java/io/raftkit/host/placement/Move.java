@@ -24,30 +24,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The caller's side of one move. It repeats its order to all members, so that the {@link MoveCoordinator} of any leader has it.
- * Once the leader agrees, it lets the target create a replica, see {@link IncomingMoves}. It needs no current log and no
- * disk space, and the move goes on without it as soon as the target is a member.
+ * The requesting host's side of one replica move. Resends the move's order to all members, so that it reaches the
+ * {@link MoveCoordinator} of whichever member leads. Once the leader agrees, asks the target to create a replica: see
+ * {@link IncomingMoves}. The requesting host needs neither an up-to-date log nor free disk space. Once the target is a
+ * member, the move continues even if the requesting host stops.
  */
 final class Move {
     static final int MAX_SILENT_TIMEOUTS = 10;
     static final int MAX_TIMEOUTS_OF_A_CHANGE = 30;
     static final String NO_ANSWER = "no host answers there. Is it running, in the same deployment?";
 
-    /** A target that fetches a snapshot applies nothing meanwhile. */
+    /** How long the target may show no progress. Generous, because it applies nothing while it fetches a snapshot. */
     static final Duration MAX_TIME_WITHOUT_APPLYING = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Move.class);
     private static final int TIMEOUTS_BEFORE_STANDING_IN = 3;
 
-    private final PlacementContext site;
+    private final PlacementContext context;
     private final Replica replica;
-    private final MoveCoordinator ownDriver;
+    private final MoveCoordinator ownCoordinator;
     private final CompletableFuture<Void> result = new CompletableFuture<>();
     private final long begunAt;
     private Order order;
     private long ticket = MoveRequest.NO_TICKET;
 
-    /** As last reported; null until a driver has answered. */
+    /** The last reported state of the move; null until a coordinator has answered. */
     private @Nullable State state;
 
     private long heardAt;
@@ -56,12 +57,12 @@ final class Move {
     private boolean isDrivenElsewhere;
     private boolean deletesSource;
 
-    Move(PlacementContext site, Replica replica, MoveCoordinator ownDriver) {
-        this.site = site;
+    Move(PlacementContext context, Replica replica, MoveCoordinator ownCoordinator) {
+        this.context = context;
         this.replica = replica;
-        this.ownDriver = ownDriver;
-        this.order = ownDriver.order();
-        this.begunAt = site.now();
+        this.ownCoordinator = ownCoordinator;
+        this.order = ownCoordinator.order();
+        this.begunAt = context.now();
         this.reportedAt = begunAt;
         this.drivenElsewhereAt = begunAt;
     }
@@ -83,7 +84,7 @@ final class Move {
         return state == as;
     }
 
-    /** Lets the move end with the deletion of this host's replica. */
+    /** Requests that this host's replica be deleted when the move succeeds. */
     void deleteSource() {
         deletesSource = true;
     }
@@ -92,14 +93,14 @@ final class Move {
         Member source = order.source();
         LOG.info(
                 "{} asks for a replica of group {} on {}{}",
-                site.settings(),
+                context.settings(),
                 order.group(),
                 target(),
                 source == null ? "" : ", in the place of " + source.id());
-        Runnable forget = site.transport().reach(target());
+        Runnable forget = context.transport().reach(target());
         var unused = result.whenComplete((nothing, failure) -> {
             forget.run();
-            ownDriver.standIn(false);
+            ownCoordinator.standIn(false);
         });
         tick();
     }
@@ -121,25 +122,25 @@ final class Move {
             fail(new NodeStoppedException(order.failure(health.reason())));
         } else if (replica.status().configuration().members().isEmpty()) {
             fail(State.INVALID, "its replica is empty. " + health.reason());
-        } else if (site.isOver(reportedAt, MAX_TIMEOUTS_OF_A_CHANGE)) {
+        } else if (context.isOver(reportedAt, MAX_TIMEOUTS_OF_A_CHANGE)) {
             fail(State.SLOW, state == null ? "no leader has answered" : "a change of its members is not committed");
-        } else if (isCreating() && site.isOver(heardAt, MAX_SILENT_TIMEOUTS)) {
+        } else if (isCreating() && context.isOver(heardAt, MAX_SILENT_TIMEOUTS)) {
             fail(State.SILENT, NO_ANSWER);
-        } else if (isCreating() && site.now() - begunAt >= MAX_TIME_WITHOUT_APPLYING.toNanos()) {
+        } else if (isCreating() && context.now() - begunAt >= MAX_TIME_WITHOUT_APPLYING.toNanos()) {
             fail(State.SLOW, target().id() + " has not created its replica");
         } else {
             ask();
-            site.loop().schedule(site.heartbeat(), this::tick);
+            context.loop().schedule(context.heartbeat(), this::tick);
         }
     }
 
     private void ask() {
         NodeStatus status = replica.status();
-        ownDriver.standIn(site.isOver(drivenElsewhereAt, TIMEOUTS_BEFORE_STANDING_IN)
-                || (!isDrivenElsewhere && site.mayHaveOldLeader(status)));
-        site.sendToGroup(status, List.of(target(), site.settings().self()), order);
+        ownCoordinator.standIn(context.isOver(drivenElsewhereAt, TIMEOUTS_BEFORE_STANDING_IN)
+                || (!isDrivenElsewhere && context.mayHaveOldLeader(status)));
+        context.sendToGroup(status, List.of(target(), context.settings().self()), order);
         if (isCreating()) {
-            site.send(target().id(), new MoveRequest(order.group(), order.cluster(), order.number(), ticket));
+            context.send(target().id(), new MoveRequest(order.group(), order.cluster(), order.number(), ticket));
         }
     }
 
@@ -147,7 +148,7 @@ final class Move {
         if (isOver() || !isCreating() || !from.equals(target().id())) {
             return;
         }
-        heardAt = site.now();
+        heardAt = context.now();
         boolean isNew =
                 state == State.OUTSIDE && !replica.status().configuration().concerns(from);
         if (!response.refusal().isEmpty()) {
@@ -177,13 +178,13 @@ final class Move {
         }
         boolean isFirst = state == null;
         state = report.state();
-        reportedAt = site.now();
-        if (!from.equals(site.id())) {
+        reportedAt = context.now();
+        if (!from.equals(context.id())) {
             isDrivenElsewhere = true;
             drivenElsewhereAt = reportedAt;
         }
         if (state == State.DONE && deletesSource) {
-            site.delete(replica, report.index(), result);
+            context.delete(replica, report.index(), result);
         } else if (state == State.DONE) {
             result.complete(null);
         } else if (state.isFinal() || state == State.SLOW) {

@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's side of one move. The host of every member has one, and it acts while its replica leads.
+ * The leader's side of one move. Every member's host has a coordinator for the move, which acts while that host's
+ * replica is the leader.
  *
  * <pre>
  *   n1 n2 n3                    the target n4 creates an empty replica, see {@link Move}
@@ -32,8 +33,9 @@ import org.slf4j.LoggerFactory;
  *   n2 n3 n4                    one joint change, which the core appends only while the new majority answers
  * </pre>
  *
- * <p>Each step follows from the configuration in force, and names it. So any leader can continue, and two drivers do no
- * harm. The outcome is reported only from a configuration that a linearizable read or a commit has confirmed.
+ * <p>Each membership change is derived from the current configuration, and is conditional on its index. So any leader
+ * can continue the move, and two concurrent coordinators do no harm. The outcome is reported only from a configuration
+ * that a linearizable read or a commit has confirmed.
  */
 final class MoveCoordinator {
     private static final Logger LOG = LoggerFactory.getLogger(MoveCoordinator.class);
@@ -41,19 +43,22 @@ final class MoveCoordinator {
     /** Election timeouts for which an order is remembered after its last use. */
     private static final int KEPT_TIMEOUTS = 60;
 
-    /** Valid nowhere, so that asking for the target's progress cannot create a replica. */
+    /** A ticket that is never valid, so that asking for the target's progress cannot create a replica. */
     private static final long SPENT_TICKET = -1;
 
     private record Outcome(State state, String reason) {}
 
-    private final PlacementContext site;
+    private final PlacementContext context;
     private final NodeId target;
     private final Set<NodeId> askers = new TreeSet<>();
     private Order order;
     private boolean isProvisional;
     private boolean mayAdd;
 
-    /** Whether it acts without leading, for a leader that drives no moves. */
+    /**
+     * Whether this coordinator acts from a follower, because the leader does not coordinate moves (an older release,
+     * say).
+     */
     private boolean standsIn;
 
     private boolean isDriving;
@@ -72,11 +77,11 @@ final class MoveCoordinator {
     private @Nullable Outcome failure;
     private @Nullable Report end;
 
-    MoveCoordinator(PlacementContext site, Order order) {
-        this.site = site;
+    MoveCoordinator(PlacementContext context, Order order) {
+        this.context = context;
         this.order = order;
         this.target = order.target().id();
-        this.usedAt = site.now();
+        this.usedAt = context.now();
         this.awaitedAt = usedAt;
     }
 
@@ -88,12 +93,12 @@ final class MoveCoordinator {
         return end != null;
     }
 
-    /** Whether it may still make this replica a member. */
+    /** Whether this move may still make this replica a member. */
     boolean adds(Incarnation replica) {
         return !isOver() && mayAdd && order.target().incarnation().equals(replica);
     }
 
-    /** Whether this observer is only a member until it gets a vote, or this move fails. */
+    /** Whether the observer is this move's temporary target, which will be promoted, or removed if the move fails. */
     boolean stages(Member observer) {
         Member source = order.source();
         return !isOver()
@@ -107,20 +112,20 @@ final class MoveCoordinator {
     }
 
     void tick(Runnable forget) {
-        if (site.isOver(usedAt, KEPT_TIMEOUTS)) {
+        if (context.isOver(usedAt, KEPT_TIMEOUTS)) {
             forget.run();
             return;
         }
         step();
         if (isDriving && catchUpIndex > 0) {
-            usedAt = site.now();
-            site.send(target, new MoveRequest(order.group(), order.cluster(), order.number(), SPENT_TICKET));
+            usedAt = context.now();
+            context.send(target, new MoveRequest(order.group(), order.cluster(), order.number(), SPENT_TICKET));
         }
-        site.loop().schedule(isOver() ? site.timeouts(KEPT_TIMEOUTS) : site.heartbeat(), () -> tick(forget));
+        context.loop().schedule(isOver() ? context.timeouts(KEPT_TIMEOUTS) : context.heartbeat(), () -> tick(forget));
     }
 
     void received(NodeId from, Order repeated) {
-        usedAt = site.now();
+        usedAt = context.now();
         askers.add(from);
         order = order.hasReplica() ? order : repeated;
         isProvisional |= repeated.isProvisional();
@@ -129,7 +134,7 @@ final class MoveCoordinator {
             mayAdd |= repeated.hasReplica();
         }
         if (end != null) {
-            site.send(from, end);
+            context.send(from, end);
         }
         step();
     }
@@ -141,7 +146,7 @@ final class MoveCoordinator {
         if (!response.refusal().isEmpty()) {
             fail(State.REFUSED, Move.refusal(target, response));
         } else if (response.incarnation().equals(order.target().incarnation())) {
-            heardAt = site.now();
+            heardAt = context.now();
             progressedAt = applied < Math.min(catchUpIndex, response.applied()) ? heardAt : progressedAt;
             applied = Math.max(applied, response.applied());
         }
@@ -153,26 +158,29 @@ final class MoveCoordinator {
     }
 
     private void step() {
-        Replica replica = site.replica(order.group(), order.cluster()).orElse(null);
+        Replica replica = context.replica(order.group(), order.cluster()).orElse(null);
         if (replica == null || isOver() || !(standsIn || replica.status().isLeader())) {
             isDriving = false;
             return;
         }
         if (!isDriving) {
             isDriving = true;
-            heardAt = site.now();
+            heardAt = context.now();
             progressedAt = heardAt;
         }
         NodeStatus status = replica.status();
         Configuration members = status.configuration();
         NodeHealth.Cause health = replica.node().monitor().health().cause();
-        if (health == NodeHealth.Cause.REMOVED && order.isFrom(site.id())) {
+        if (health == NodeHealth.Cause.REMOVED && order.isFrom(context.id())) {
             endAsRemovedSource(status);
         } else if (isChanging || members.isJoint()) {
             return;
         } else if (outcome(members).isPresent()) {
             confirm(replica);
-        } else if (status.isLeader() && order.isFrom(site.id()) && isFull(health) && !site.isOver(progressedAt, 2)) {
+        } else if (status.isLeader()
+                && order.isFrom(context.id())
+                && isFull(health)
+                && !context.isOver(progressedAt, 2)) {
             await(replica.node().requests().transferLeadership(null, false), index -> {});
         } else {
             advance(replica, status);
@@ -183,19 +191,23 @@ final class MoveCoordinator {
         return health == NodeHealth.Cause.LOG_DISK_FULL || health == NodeHealth.Cause.STATE_DISK_FULL;
     }
 
-    /** A stand-in that was told of its committed removal cannot read any more, and may have missed the swap. */
+    /**
+     * Ends the move when this coordinator acts for the leader and its own replica has been removed. A removed replica
+     * cannot make a linearizable read, and may have missed the final configuration, so the outcome is inferred from
+     * local state.
+     */
     private void endAsRemovedSource(NodeStatus status) {
         boolean isBeforeSwap = isProvisional && applied < catchUpIndex;
         boolean isReplaced = status.configuration().member(target).isPresent() && !isBeforeSwap;
-        Outcome outcome = isReplaced ? new Outcome(State.DONE, "") : noMember(site.id());
+        Outcome outcome = isReplaced ? new Outcome(State.DONE, "") : noMember(context.id());
         if (standsIn && !isChanging) {
-            site.send(
-                    site.id(),
+            context.send(
+                    context.id(),
                     new Report(order.number(), outcome.state(), status.configurationIndex(), outcome.reason()));
         }
     }
 
-    /** How the move ends with these members; empty if it needs another step. */
+    /** Returns the outcome of the move under this configuration; empty if another step is needed. */
     private Optional<Outcome> outcome(Configuration members) {
         if (isComplete(members)) {
             return Optional.of(new Outcome(State.DONE, ""));
@@ -255,7 +267,7 @@ final class MoveCoordinator {
     }
 
     private int freePlaces(Configuration members) {
-        return site.replica(order.group(), order.cluster())
+        return context.replica(order.group(), order.cluster())
                 .map(replica -> replica.node().monitor().freePlaces(members))
                 .orElse(Integer.MAX_VALUE);
     }
@@ -279,22 +291,25 @@ final class MoveCoordinator {
             add(replica, status);
         } else if (catchUpIndex == 0) {
             catchUpIndex = Math.max(status.commitIndex(), status.configurationIndex());
-            heardAt = site.now();
-        } else if (site.isOver(heardAt, Move.MAX_SILENT_TIMEOUTS)) {
+            heardAt = context.now();
+        } else if (context.isOver(heardAt, Move.MAX_SILENT_TIMEOUTS)) {
             fail(State.SILENT, Move.NO_ANSWER);
         } else if (hasCaughtUp()) {
             changeInTime(replica, status, swapped(members));
-        } else if (site.now() - progressedAt >= Move.MAX_TIME_WITHOUT_APPLYING.toNanos()) {
+        } else if (context.now() - progressedAt >= Move.MAX_TIME_WITHOUT_APPLYING.toNanos()) {
             String reason = target + " stays at entry " + applied + " of " + catchUpIndex + ", and goes on catching up";
             report(new Report(order.number(), State.SLOW, 0, reason));
         }
     }
 
-    /** A lost voter becomes a learner, which gets its vote back even if this move is abandoned. */
+    /**
+     * Adds the target to the configuration. A voter that lost its replica is re-added as a learner, so that the leader
+     * promotes it even if this move is abandoned.
+     */
     private void add(Replica replica, NodeStatus status) {
         Configuration members = status.configuration();
         catchUpIndex = 0;
-        if (site.isOver(awaitedAt, Move.MAX_SILENT_TIMEOUTS)) {
+        if (context.isOver(awaitedAt, Move.MAX_SILENT_TIMEOUTS)) {
             fail(State.ABANDONED, "the host that has begun the move does not answer");
         } else if (mayAdd) {
             Member added = members.member(target)
@@ -304,7 +319,7 @@ final class MoveCoordinator {
                     .orElse(order.target());
             changeInTime(replica, status, members.with(added));
         } else {
-            progressedAt = site.now();
+            progressedAt = context.now();
         }
     }
 
@@ -322,7 +337,7 @@ final class MoveCoordinator {
     private void changeInTime(Replica replica, NodeStatus status, Configuration next) {
         if (next.objection().isPresent()) {
             fail(State.INVALID, next.objection().orElseThrow());
-        } else if (site.isOver(progressedAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
+        } else if (context.isOver(progressedAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
             fail(State.ABANDONED, obstacle);
         } else {
             change(replica, status, next);
@@ -332,7 +347,7 @@ final class MoveCoordinator {
     /** A change that fails is requested again with the next step, if the configuration still needs it. */
     private void change(Replica replica, NodeStatus status, Configuration next) {
         await(replica.node().requests().changeMembership(next, status.configurationIndex(), standsIn), index -> {
-            progressedAt = site.now();
+            progressedAt = context.now();
             isProvisional |= !status.configuration().concerns(target);
             if (isComplete(next)) {
                 finish(new Outcome(State.DONE, ""), index);
@@ -343,7 +358,7 @@ final class MoveCoordinator {
 
     private void await(CompletableFuture<Long> request, LongConsumer onSuccess) {
         isChanging = true;
-        var unused = request.whenComplete((index, thrown) -> site.loop().execute(() -> {
+        var unused = request.whenComplete((index, thrown) -> context.loop().execute(() -> {
             isChanging = false;
             Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             if (cause == null) {
@@ -361,7 +376,7 @@ final class MoveCoordinator {
     private void confirm(Replica replica) {
         if (!isConfirming) {
             isConfirming = true;
-            site.readMembers(replica, confirmed -> {
+            context.readMembers(replica, confirmed -> {
                 isConfirming = false;
                 confirmed
                         .filter(any -> !isChanging)
@@ -373,7 +388,7 @@ final class MoveCoordinator {
 
     private void finish(Outcome outcome, long index) {
         if (outcome.state() != State.DONE) {
-            LOG.info("{} ends a move: {}", site.settings(), order.failure(outcome.reason()));
+            LOG.info("{} ends a move: {}", context.settings(), order.failure(outcome.reason()));
         }
         end = new Report(order.number(), outcome.state(), index, outcome.reason());
         askers.add(target);
@@ -382,6 +397,6 @@ final class MoveCoordinator {
     }
 
     private void report(Report report) {
-        askers.forEach(host -> site.send(host, report));
+        askers.forEach(host -> context.send(host, report));
     }
 }

@@ -21,24 +21,24 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The moves that this host has begun, at most one for each group, and those that it would drive as a leader. */
+/** Tracks the moves that this host has requested (at most one per group), and the coordinators for received orders. */
 final class Moves {
-    /** Further orders of other hosts are dropped; their senders repeat them. */
-    private static final int MAX_DRIVERS = 100_000;
+    /** Beyond this many coordinators, new orders are dropped; their senders repeat them. */
+    private static final int MAX_COORDINATORS = 100_000;
 
-    private final PlacementContext site;
+    private final PlacementContext context;
     private final Map<GroupId, Move> byGroup = new ConcurrentHashMap<>();
     private final Map<Long, Move> byNumber = new HashMap<>();
-    private final Map<Long, MoveCoordinator> drivers = new HashMap<>();
+    private final Map<Long, MoveCoordinator> coordinators = new HashMap<>();
     private final Set<NodeId> silent = new HashSet<>();
 
-    Moves(PlacementContext site) {
-        this.site = site;
+    Moves(PlacementContext context) {
+        this.context = context;
     }
 
     /** Moves this host's replica, and deletes it. */
     Move depart(GroupId group, Endpoint target, boolean mayBeDrained) {
-        Move move = begin(site.running(group), site.id(), target, mayBeDrained);
+        Move move = begin(context.running(group), context.id(), target, mayBeDrained);
         move.deleteSource();
         return move;
     }
@@ -52,7 +52,7 @@ final class Moves {
     Move begin(Replica replica, @Nullable NodeId source, Endpoint target, boolean mayBeDrained) {
         GroupId group = replica.group();
         Configuration members = replica.status().configuration();
-        long number = mayBeDrained ? -site.nonce() : site.nonce();
+        long number = mayBeDrained ? -context.nonce() : context.nonce();
         Order order = new Order(
                 number,
                 group,
@@ -73,7 +73,7 @@ final class Moves {
             return present;
         }
         refuseStagedSource(order);
-        Move move = new Move(site, replica, driver(order));
+        Move move = new Move(context, replica, coordinator(order));
         byGroup.put(group, move);
         byNumber.put(number, move);
         var unused = move.result().whenComplete((nothing, failure) -> {
@@ -87,37 +87,42 @@ final class Moves {
         return move;
     }
 
-    /** Its successor would stay an observer for good. */
+    /**
+     * Refuses to move an observer that is the target of an unfinished move: its replacement would never be promoted.
+     */
     private void refuseStagedSource(Order order) {
         Member source = order.source();
         if (source != null
                 && source.suffrage() == Suffrage.OBSERVER
-                && drivers.values().stream().anyMatch(driver -> driver.stages(source))) {
+                && coordinators.values().stream().anyMatch(coordinator -> coordinator.stages(source))) {
             throw new ConfigurationConflictException(
                     order.failure("its move to " + source.id() + " has not ended. Repeat this later"));
         }
     }
 
-    /** An earlier move may have given the suffrage of this source to the target. */
+    /**
+     * Creates a placeholder for a source that is no longer a member. Uses the target's suffrage, which an earlier
+     * attempt may have copied from the source.
+     */
     private static Member absent(NodeId source, Endpoint target, Configuration members) {
         Suffrage suffrage = members.member(target.id()).map(Member::suffrage).orElse(Suffrage.VOTER);
         return Member.joining(new Endpoint(source, "unknown"), suffrage);
     }
 
-    private MoveCoordinator driver(Order order) {
-        return drivers.computeIfAbsent(order.number(), number -> {
-            MoveCoordinator driver = new MoveCoordinator(site, order);
-            site.loop().execute(() -> driver.tick(() -> drivers.remove(number)));
-            return driver;
+    private MoveCoordinator coordinator(Order order) {
+        return coordinators.computeIfAbsent(order.number(), number -> {
+            MoveCoordinator coordinator = new MoveCoordinator(context, order);
+            context.loop().execute(() -> coordinator.tick(() -> coordinators.remove(number)));
+            return coordinator;
         });
     }
 
     /** Whether a move has failed because this target did not answer, and it is still not connected. */
     boolean wasSilent(NodeId target) {
-        return silent.contains(target) && !site.transport().isHost(target);
+        return silent.contains(target) && !context.transport().isHost(target);
     }
 
-    /** From any thread. */
+    /** May be called from any thread. */
     boolean contains(GroupId group) {
         return byGroup.containsKey(group);
     }
@@ -125,35 +130,38 @@ final class Moves {
     /** Whether this host has asked to give up its replica. */
     boolean isLeaving(GroupId group) {
         Move move = byGroup.get(group);
-        return move != null && move.order().isFrom(site.id()) && !move.order().isRepair();
+        return move != null
+                && move.order().isFrom(context.id())
+                && !move.order().isRepair();
     }
 
     /** Whether a move may still make this replica a member. */
     boolean adds(Incarnation replica) {
-        return drivers.values().stream().anyMatch(driver -> driver.adds(replica));
+        return coordinators.values().stream().anyMatch(coordinator -> coordinator.adds(replica));
     }
 
     /** The order of a move, if this host has received it. */
     Optional<Order> order(long number) {
-        return Optional.ofNullable(drivers.get(number)).map(MoveCoordinator::order);
+        return Optional.ofNullable(coordinators.get(number)).map(MoveCoordinator::order);
     }
 
     void received(NodeId from, Order order) {
-        if (drivers.size() < MAX_DRIVERS || drivers.containsKey(order.number())) {
-            driver(order).received(from, order);
+        if (coordinators.size() < MAX_COORDINATORS || coordinators.containsKey(order.number())) {
+            coordinator(order).received(from, order);
         }
     }
 
     void received(NodeId from, Report report) {
-        MoveCoordinator driver = drivers.get(report.number());
-        if (driver != null && report.state().isFinal()) {
-            driver.ended(report);
+        MoveCoordinator coordinator = coordinators.get(report.number());
+        if (coordinator != null && report.state().isFinal()) {
+            coordinator.ended(report);
         }
         Optional.ofNullable(byNumber.get(report.number())).ifPresent(move -> move.received(from, report));
     }
 
     void received(NodeId from, MoveResponse response) {
-        Optional.ofNullable(drivers.get(response.move())).ifPresent(driver -> driver.received(from, response));
+        Optional.ofNullable(coordinators.get(response.move()))
+                .ifPresent(coordinator -> coordinator.received(from, response));
         Optional.ofNullable(byNumber.get(response.move())).ifPresent(move -> move.received(from, response));
     }
 }

@@ -19,22 +19,23 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes replicas that are no members, and confirms that for other hosts.
+ * Deletes local replicas that are no longer members of their group, once the group confirms that. Also answers such
+ * requests for confirmation from other hosts.
  *
- * <p>A confirmation follows a linearizable read that began after the question, so a deposed leader gives none. A move
- * can still add the replica afterwards, but gives it no vote before it has answered a {@code MoveRequest}. Such a
- * request cancels the deletion, or gets no answer if that has begun.
+ * <p>A host confirms only after a linearizable read that started after the request, so a deposed leader cannot confirm.
+ * A move may still add the replica afterwards, but does not promote it until it has answered a {@code MoveRequest}.
+ * That request cancels a pending deletion, and goes unanswered if the deletion has started.
  */
 final class OrphanReplicaCleaner {
-    /** Election timeouts in which an empty replica that is joining can become a member. */
+    /** How long to wait before checking an empty replica, in election timeouts, because it may be about to join. */
     private static final int TIMEOUTS_OF_AN_ADMISSION = 3;
 
-    private final PlacementContext site;
+    private final PlacementContext context;
     private final Moves moves;
     private final Map<GroupId, Discard> byGroup = new HashMap<>();
 
-    OrphanReplicaCleaner(PlacementContext site, Moves moves) {
-        this.site = site;
+    OrphanReplicaCleaner(PlacementContext context, Moves moves) {
+        this.context = context;
         this.moves = moves;
     }
 
@@ -45,34 +46,35 @@ final class OrphanReplicaCleaner {
         if (present != null && present.question.incarnation().equals(step.incarnation())) {
             return present.result;
         }
-        if (!site.replicas().isStored(group)) {
+        if (!context.replicas().isStored(group)) {
             return CompletableFuture.completedFuture(null);
         }
-        Replica replica = site.running(group);
+        Replica replica = context.running(group);
         ClusterId own = replica.status().configuration().clusterId();
         if (!replica.node().incarnation().equals(step.incarnation())) {
-            throw new InvalidRequestException(site.keeps(group, "it was created again meanwhile"));
+            throw new InvalidRequestException(context.keeps(group, "it was created again meanwhile"));
         }
         if (step.cluster().equals(ClusterId.NONE) || !(own.equals(ClusterId.NONE) || own.equals(step.cluster()))) {
-            throw new InvalidRequestException(site.keeps(group, "it does not belong to cluster " + step.cluster()));
+            throw new InvalidRequestException(context.keeps(group, "it does not belong to cluster " + step.cluster()));
         }
         Discard discard = new Discard(replica, step);
-        Runnable forget = site.reach(step.members());
+        Runnable forget = context.reach(step.members());
         byGroup.put(group, discard);
         var unused = discard.result.whenComplete((nothing, failure) -> {
             byGroup.remove(group, discard);
             forget.run();
         });
-        site.loop().schedule(own.equals(ClusterId.NONE) ? site.timeouts(TIMEOUTS_OF_AN_ADMISSION) : 0, discard::ask);
+        context.loop()
+                .schedule(own.equals(ClusterId.NONE) ? context.timeouts(TIMEOUTS_OF_AN_ADMISSION) : 0, discard::ask);
         return discard.result;
     }
 
-    /** Keeps a replica that a move asks for. Returns false if it is too late for that. */
+    /** Cancels the deletion of a replica that a move needs. Returns false if the deletion has already started. */
     boolean cancel(GroupId group) {
         Discard discard = byGroup.get(group);
         if (discard != null && !discard.isDeleting) {
             discard.result.completeExceptionally(
-                    new ConfigurationConflictException(site.keeps(group, "it is the target of a move")));
+                    new ConfigurationConflictException(context.keeps(group, "it is the target of a move")));
         }
         return discard == null || !discard.isDeleting;
     }
@@ -84,11 +86,14 @@ final class OrphanReplicaCleaner {
                 .ifPresent(discard -> discard.answered(report));
     }
 
-    /** A follower answers for a leader that cannot: its read is confirmed by that leader too. */
+    /**
+     * Answers whether the sender's replica is a member. A follower answers if the leader may not support the question.
+     * This is safe, because the leader confirms the follower's linearizable read.
+     */
     void received(NodeId from, Question question) {
-        site.replica(question.group(), question.cluster())
-                .filter(replica -> replica.status().isLeader() || site.mayHaveOldLeader(replica.status()))
-                .ifPresent(replica -> site.readMembers(
+        context.replica(question.group(), question.cluster())
+                .filter(replica -> replica.status().isLeader() || context.mayHaveOldLeader(replica.status()))
+                .ifPresent(replica -> context.readMembers(
                         replica, confirmed -> confirmed.ifPresent(status -> answer(from, question, status))));
     }
 
@@ -97,15 +102,15 @@ final class OrphanReplicaCleaner {
         boolean replacesLostReplica =
                 question.isEmpty() && status.configuration().concerns(to);
         if (replacesLostReplica || status.configuration().isOf(to, question.incarnation())) {
-            site.send(to, new Report(question.number(), State.INVALID, index, "it is a member"));
+            context.send(to, new Report(question.number(), State.INVALID, index, "it is a member"));
         } else if (!moves.adds(question.incarnation())) {
-            site.send(to, new Report(question.number(), State.DONE, index, ""));
+            context.send(to, new Report(question.number(), State.DONE, index, ""));
         }
     }
 
     private final class Discard {
         final CompletableFuture<Void> result = new CompletableFuture<>();
-        final long begunAt = site.now();
+        final long begunAt = context.now();
         final Replica replica;
         final Question question;
         final List<Endpoint> members;
@@ -114,7 +119,7 @@ final class OrphanReplicaCleaner {
         Discard(Replica replica, Step.Discard step) {
             this.replica = replica;
             this.question = new Question(
-                    site.nonce(),
+                    context.nonce(),
                     step.group(),
                     step.cluster(),
                     step.incarnation(),
@@ -126,23 +131,24 @@ final class OrphanReplicaCleaner {
             if (result.isDone() || isDeleting) {
                 return;
             }
-            if (site.isOver(begunAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
-                result.completeExceptionally(new UnreachableException(site.keeps(
+            if (context.isOver(begunAt, Move.MAX_TIMEOUTS_OF_A_CHANGE)) {
+                result.completeExceptionally(new UnreachableException(context.keeps(
                         replica.group(),
                         "no leader among " + members
                                 + " has confirmed its removal. Repeat this when the group has a leader")));
             } else {
-                site.sendToGroup(replica.status(), members, question);
-                site.loop().schedule(site.heartbeat(), this::ask);
+                context.sendToGroup(replica.status(), members, question);
+                context.loop().schedule(context.heartbeat(), this::ask);
             }
         }
 
         void answered(Report report) {
             if (report.state() == State.DONE) {
                 isDeleting = true;
-                site.delete(replica, report.index(), result);
+                context.delete(replica, report.index(), result);
             } else {
-                result.completeExceptionally(new InvalidRequestException(site.keeps(replica.group(), report.reason())));
+                result.completeExceptionally(
+                        new InvalidRequestException(context.keeps(replica.group(), report.reason())));
             }
         }
     }

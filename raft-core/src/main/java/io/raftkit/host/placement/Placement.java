@@ -36,16 +36,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Passes calls and messages from any thread to the loop that balances leaders and moves replicas. */
 public final class Placement implements SharedTransport.Listener, Replicas.Observer, RiskSource {
-    /** Further messages are dropped; their senders repeat them. */
+    /** Beyond this queue length, messages are dropped; their senders repeat them. */
     private static final int MAX_WAITING_MESSAGES = 10_000;
 
-    private final PlacementContext site;
-    private final PlacementFiles marks;
+    private final PlacementContext context;
+    private final PlacementFiles placementFiles;
     private final Moves moves;
-    private final OrphanReplicaCleaner discards;
+    private final OrphanReplicaCleaner orphanCleaner;
     private final ProvisionalReplicas provisional;
     private final BooleanSupplier isDiskFull;
-    private final IncomingMoves arrivals;
+    private final IncomingMoves incomingMoves;
     private final LeaderBalance balance;
 
     /** The futures of the application that are not complete. */
@@ -70,23 +70,23 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
             @Nullable HostDirectory directory,
             BooleanSupplier isDiskFull) {
         EventLoop loop = replicas.shared().ownLoops().open(settings.id() + "-placement");
-        this.site = new PlacementContext(settings, replicas, loop, settings.newRandom(), this);
+        this.context = new PlacementContext(settings, replicas, loop, settings.newRandom(), this);
         this.isDiskFull = isDiskFull;
-        this.marks = new PlacementFiles(site, directory == null ? null : directory.root());
-        this.moves = new Moves(site);
-        this.discards = new OrphanReplicaCleaner(site, moves);
-        this.provisional = new ProvisionalReplicas(site, marks, moves, discards);
-        this.arrivals = new IncomingMoves(site, setup, this::objection, provisional);
+        this.placementFiles = new PlacementFiles(context, directory == null ? null : directory.root());
+        this.moves = new Moves(context);
+        this.orphanCleaner = new OrphanReplicaCleaner(context, moves);
+        this.provisional = new ProvisionalReplicas(context, placementFiles, moves, orphanCleaner);
+        this.incomingMoves = new IncomingMoves(context, setup, this::objection, provisional);
         this.balance = new LeaderBalance(
-                site, group -> isClosed || isDrained() || !drained.isDone() || moves.isLeaving(group));
+                context, group -> isClosed || isDrained() || !drained.isDone() || moves.isLeaving(group));
     }
 
     /** Call this after the stored groups have started. */
     public void start() {
-        marks.read().forEach(provisional::resume);
-        site.replicas().observe(this);
-        site.transport().listen(this);
-        site.loop().execute(balance::start);
+        placementFiles.read().forEach(provisional::resume);
+        context.replicas().observe(this);
+        context.transport().listen(this);
+        context.loop().execute(balance::start);
     }
 
     @Override
@@ -97,7 +97,7 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
                 || message instanceof HostMessage.Placing;
         if (isOurs && !isClosed && waitingMessages.get() < MAX_WAITING_MESSAGES) {
             waitingMessages.incrementAndGet();
-            site.loop().execute(() -> dispatch(from, message));
+            context.loop().execute(() -> dispatch(from, message));
         }
     }
 
@@ -106,8 +106,8 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         if (message instanceof HostMessage.Leading leading) {
             balance.received(from, leading);
         } else if (message instanceof HostMessage.MoveRequest request) {
-            if (discards.cancel(request.group())) {
-                arrivals.received(from, request);
+            if (orphanCleaner.cancel(request.group())) {
+                incomingMoves.received(from, request);
             }
         } else if (message instanceof HostMessage.MoveResponse response) {
             moves.received(from, response);
@@ -120,10 +120,10 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
         if (note instanceof PlacementMessage.Order order) {
             moves.received(from, order);
         } else if (note instanceof PlacementMessage.Question question) {
-            discards.received(from, question);
+            orphanCleaner.received(from, question);
         } else if (note instanceof PlacementMessage.Report report) {
             moves.received(from, report);
-            discards.received(report);
+            orphanCleaner.received(report);
             provisional.received(report);
         }
     }
@@ -143,11 +143,11 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     }
 
     private String undrainAdvice() {
-        return "to use it again, run 'raftkit host undrain " + site.id() + "', or call undrain()";
+        return "to use it again, run 'raftkit host undrain " + context.id() + "', or call undrain()";
     }
 
     public boolean isDrained() {
-        return marks.isDrained();
+        return placementFiles.isDrained();
     }
 
     /** See {@code ReplicaFacts.isMoving}. */
@@ -157,17 +157,17 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
 
     /** How many more replicas this host takes, unless it is drained. */
     public int room() {
-        return isDiskFull.getAsBoolean() ? 0 : site.replicas().room();
+        return isDiskFull.getAsBoolean() ? 0 : context.replicas().room();
     }
 
     @Override
     public List<Risk> risks() {
-        if (!isDrained() || !drained.isDone() || site.replicas().stored().isEmpty()) {
+        if (!isDrained() || !drained.isDone() || context.replicas().stored().isEmpty()) {
             return List.of();
         }
         return List.of(new Risk(
                 Risk.Kind.SETUP,
-                site.settings() + " is marked as drained, but has replicas. Complete the drain before you stop it; "
+                context.settings() + " is marked as drained, but has replicas. Complete the drain before you stop it; "
                         + undrainAdvice()));
     }
 
@@ -184,31 +184,31 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     }
 
     public CompletableFuture<Void> run(Step.Discard step) {
-        return submit(answer -> discards.begin(step));
+        return submit(answer -> orphanCleaner.begin(step));
     }
 
     public CompletableFuture<Void> run(Step.MarkDrained step) {
         return submit(answer -> {
             if (!step.isDrained()) {
                 drained.completeExceptionally(new ConfigurationConflictException(
-                        "the drain of " + site.settings() + " was ended by an undrain"));
+                        "the drain of " + context.settings() + " was ended by an undrain"));
             }
-            return marks.setDrained(step.isDrained());
+            return placementFiles.setDrained(step.isDrained());
         });
     }
 
     public CompletableFuture<Void> run(Step.MarkGrowing step) {
-        return submit(answer -> marks.set(step));
+        return submit(answer -> placementFiles.set(step));
     }
 
     public List<Step.MarkGrowing> growing() {
-        return marks.growing();
+        return placementFiles.growing();
     }
 
     private Replica replica(GroupId group, ClusterId cluster) {
-        Replica replica = site.running(group);
+        Replica replica = context.running(group);
         if (!replica.status().configuration().clusterId().equals(cluster)) {
-            throw new InvalidRequestException("the replica of group " + group + " on " + site.settings()
+            throw new InvalidRequestException("the replica of group " + group + " on " + context.settings()
                     + " does not belong to cluster " + cluster + ": ask the host of a member");
         }
         return replica;
@@ -216,13 +216,13 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
 
     @Override
     public void removed(GroupId group) {
-        arrivals.removed(group);
+        incomingMoves.removed(group);
     }
 
     /** See {@code RaftHost.move}. */
     public CompletableFuture<Void> move(GroupId group, Endpoint target) {
-        if (target.id().equals(site.settings().id())) {
-            throw new IllegalArgumentException(site.settings() + " cannot move group " + group + " to itself");
+        if (target.id().equals(context.settings().id())) {
+            throw new IllegalArgumentException(context.settings() + " cannot move group " + group + " to itself");
         }
         return submit(answer -> moves.depart(group, target, true).result());
     }
@@ -230,27 +230,28 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
     /** See {@code RaftHost.drain}. */
     public CompletableFuture<Void> drain(Collection<Endpoint> targets, Consumer<DrainProgress> progress) {
         List<Endpoint> others = targets.stream()
-                .filter(target -> !target.id().equals(site.settings().id()))
+                .filter(target -> !target.id().equals(context.settings().id()))
                 .toList();
         if (others.isEmpty()) {
-            throw new IllegalArgumentException(site.settings() + " cannot be drained without another host as target");
+            throw new IllegalArgumentException(
+                    context.settings() + " cannot be drained without another host as target");
         }
         return submit(answer -> {
             if (!drained.isDone()) {
-                throw new ConfigurationConflictException(site.settings() + " is being drained already");
+                throw new ConfigurationConflictException(context.settings() + " is being drained already");
             }
             CompletableFuture<Void> result = new CompletableFuture<>();
             drained = result;
             var unused = answer.whenComplete((nothing, failure) -> result.cancel(false));
-            CompletableFuture<Void> marked = marks.setDrained(true);
+            CompletableFuture<Void> marked = placementFiles.setDrained(true);
             var ignored = marked.whenComplete(
-                    (nothing, failure) -> new Drain(site, moves, others, progress, result).proceed());
-            // A disk that was too full for the mark has space after the drain.
-            return result.thenCompose(done -> marked.exceptionallyCompose(failure -> marks.setDrained(true)));
+                    (nothing, failure) -> new Drain(context, moves, others, progress, result).proceed());
+            // Retry writing the drained marker if that failed: the drain has freed disk space.
+            return result.thenCompose(done -> marked.exceptionallyCompose(failure -> placementFiles.setDrained(true)));
         });
     }
 
-    /** Runs work on the loop, and completes the answer apart from it, because its callbacks may block. */
+    /** Runs work on the loop, and completes the answer on another thread, because its callbacks may block. */
     private CompletableFuture<Void> submit(Function<CompletableFuture<Void>, CompletableFuture<Void>> work) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         long call = lastCall.incrementAndGet();
@@ -260,16 +261,16 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
             answer.completeExceptionally(stopped());
             return answer;
         }
-        site.loop().execute(() -> {
+        context.loop().execute(() -> {
             try {
                 var ignored = work.apply(answer)
-                        .whenComplete((nothing, failure) -> site.loop()
+                        .whenComplete((nothing, failure) -> context.loop()
                                 .executeApart(
                                         failure == null
                                                 ? () -> answer.complete(null)
                                                 : () -> answer.completeExceptionally(cause(failure))));
             } catch (RuntimeException e) {
-                site.loop().executeApart(() -> answer.completeExceptionally(e));
+                context.loop().executeApart(() -> answer.completeExceptionally(e));
             }
         });
         return answer;
@@ -281,13 +282,14 @@ public final class Placement implements SharedTransport.Listener, Replicas.Obser
                 : failure;
     }
 
-    /** Takes over no more leaders and replicas, and fails the moves of the application. */
+    /** Stops accepting leadership and replicas, and fails the application's pending futures. */
     public void close() {
         isClosed = true;
         List.copyOf(pending.values()).forEach(answer -> answer.completeExceptionally(stopped()));
     }
 
     private NodeStoppedException stopped() {
-        return new NodeStoppedException(site.settings() + " is closed; a move continues if it is repeated");
+        return new NodeStoppedException(
+                context.settings() + " is closed; restart it and repeat the request to continue");
     }
 }

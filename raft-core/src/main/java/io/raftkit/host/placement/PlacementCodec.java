@@ -45,13 +45,13 @@ final class PlacementCodec {
         return Bytes.utf8(lines.stream().map(line -> line + "\n").collect(Collectors.joining()));
     }
 
-    /** Without the priority, which the leader takes from its own configuration. */
+    /** Encodes a member without its priority, which the leader takes from its own configuration. */
     private static void add(@Nullable Member member, List<Object> lines) {
         lines.addAll(
                 member == null ? List.of("") : List.of(member.endpoint(), member.incarnation(), member.suffrage()));
     }
 
-    /** Empty if the note is damaged, or of a later version. */
+    /** Decodes a message; empty if it is corrupt or of a kind that this release does not know. */
     static Optional<PlacementMessage> decode(Bytes encoded) {
         Iterator<String> lines = encoded.toUtf8().lines().iterator();
         try {

@@ -22,9 +22,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The host, as the parts of this package use it.
+ * The host's resources and helper methods that the classes of this package share.
  *
- * @param loop runs all of them
+ * @param loop the placement loop, on which those classes run
  * @param random used on that loop only
  * @param self receives the messages of this host to itself
  */
@@ -42,12 +42,12 @@ record PlacementContext(
         return replicas.shared().transport();
     }
 
-    /** So many election timeouts, in nanoseconds. */
+    /** Converts a number of election timeouts to nanoseconds. */
     long timeouts(int count) {
         return count * settings.config().electionTimeout().toNanos();
     }
 
-    /** A positive number that an earlier run of this host has not used. */
+    /** Returns a random positive id, so that ids from before a restart are not reused. */
     long nonce() {
         return random.nextLong(1, Long.MAX_VALUE);
     }
@@ -83,13 +83,13 @@ record PlacementContext(
         Stream.concat(hosts, Stream.ofNullable(view.leader())).distinct().forEach(host -> send(host, note));
     }
 
-    /** Lets this host send to these, until the returned task has run. */
+    /** Registers the hosts' addresses with the transport. Returns a task that unregisters them. */
     Runnable reach(List<Endpoint> hosts) {
         List<Runnable> tasks = hosts.stream().map(transport()::reach).toList();
         return () -> tasks.forEach(Runnable::run);
     }
 
-    /** Whether the leader may ignore notes, as a lone node or a host before 0.4.0 does. */
+    /** Whether the leader may ignore placement messages, as a standalone node or a host before 0.4.0 does. */
     boolean mayHaveOldLeader(NodeStatus view) {
         NodeId leader = view.leader();
         return leader != null
@@ -111,8 +111,9 @@ record PlacementContext(
     }
 
     /**
-     * Passes a status to the loop whose configuration is committed, and has all changes that were committed before this
-     * call. Passes none if no majority confirms the leader, or a change is under way.
+     * Reads the configuration linearizably, and calls {@code then} on the loop. The configuration is committed, and
+     * includes all changes committed before this call. The result is empty if the read fails or a membership change is
+     * in progress.
      */
     void readMembers(Replica replica, Consumer<Optional<NodeStatus>> then) {
         var unused = IndexedAnswer.withIndex(replica.node().requests().readIndex())
@@ -122,7 +123,10 @@ record PlacementContext(
                                 && status.commitIndex() >= Math.max(read.index(), status.configurationIndex())))));
     }
 
-    /** Deletes a replica that the configuration of entry {@code removedBy} lacks, unless a later one has it again. */
+    /**
+     * Deletes a replica that is absent from the configuration at index {@code removedBy}, unless it has been re-added
+     * since.
+     */
     void delete(Replica replica, long removedBy, CompletableFuture<Void> result) {
         runApart(
                 result,

@@ -24,8 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that outlast a restart: {@code drained}, {@code growing/NAME.voters}, and {@code moves/NAME.order} for
- * {@link ProvisionalReplicas}. They change one at a time, apart from the loop. A host without a directory has none.
+ * Persists placement state in the files: {@code drained}, {@code growing/NAME.voters}, and {@code moves/NAME.order} for
+ * {@link ProvisionalReplicas}. The files are written one at a time, off the loop. A host without a directory persists
+ * nothing.
  */
 final class PlacementFiles {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementFiles.class);
@@ -39,14 +40,14 @@ final class PlacementFiles {
         void apply(Path file) throws IOException;
     }
 
-    private final PlacementContext site;
+    private final PlacementContext context;
     private final @Nullable Path root;
     private final Map<GroupId, Step.MarkGrowing> growing = new ConcurrentSkipListMap<>();
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private volatile boolean isDrained;
 
-    PlacementFiles(PlacementContext site, @Nullable Path root) {
-        this.site = site;
+    PlacementFiles(PlacementContext context, @Nullable Path root) {
+        this.context = context;
         this.root = root;
     }
 
@@ -74,11 +75,11 @@ final class PlacementFiles {
                 try {
                     reader.accept(Bytes.wrap(Files.readAllBytes(file)));
                 } catch (IllegalArgumentException e) {
-                    LOG.warn("{} ignores the damaged file {}: {}", site.settings(), file, e.getMessage());
+                    LOG.warn("{} ignores the damaged file {}: {}", context.settings(), file, e.getMessage());
                 }
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.warn("{} cannot read its unfinished work in {}: {}", site.settings(), directory, e.toString());
+            LOG.warn("{} cannot read its unfinished work in {}: {}", context.settings(), directory, e.toString());
         }
     }
 
@@ -91,12 +92,12 @@ final class PlacementFiles {
                 GroupId.of(lines.get(0)), new ClusterId(UUID.fromString(lines.get(1))), Integer.parseInt(lines.get(2)));
     }
 
-    /** From any thread. */
+    /** The markers of recovered groups that still need more voters. Called on any thread. */
     List<Step.MarkGrowing> growing() {
         return List.copyOf(growing.values());
     }
 
-    /** Takes effect when it is durable. */
+    /** Stores a group's target voter count, or deletes it if 0. The change becomes visible once it is durable. */
     CompletableFuture<Void> set(Step.MarkGrowing mark) {
         if (root == null) {
             remember(mark);
@@ -122,12 +123,12 @@ final class PlacementFiles {
         }
     }
 
-    /** From any thread. */
+    /** May be called from any thread. */
     boolean isDrained() {
         return isDrained;
     }
 
-    /** Takes effect when it is durable. The file is empty, so that most full disks take it. */
+    /** Sets the drained flag once its marker file is durable. The file is empty, so it usually fits on a full disk. */
     CompletableFuture<Void> setDrained(boolean value) {
         if (root == null) {
             isDrained = value;
@@ -159,11 +160,11 @@ final class PlacementFiles {
         }
         Path file = root.resolve(name);
         CompletableFuture<Void> result = new CompletableFuture<>();
-        var unused = last.whenComplete((nothing, failure) -> site.runApart(result, () -> {
+        var unused = last.whenComplete((nothing, failure) -> context.runApart(result, () -> {
             try {
                 change.apply(file);
             } catch (IOException e) {
-                String text = site.settings() + " cannot change " + file + ": " + e;
+                String text = context.settings() + " cannot change " + file + ": " + e;
                 LOG.warn("{}", text);
                 throw new StorageException(text, e);
             }

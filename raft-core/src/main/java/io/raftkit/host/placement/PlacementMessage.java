@@ -9,18 +9,18 @@ import io.raftkit.model.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a {@code HostMessage.Placing}. Senders repeat theirs, so each may be lost, late or duplicated. */
+/** The content of a {@code HostMessage.Placing}. Messages may be lost, delayed or duplicated; senders retry. */
 sealed interface PlacementMessage {
     /** Identifies the move or the question. */
     long number();
 
     /**
-     * Asks the leader's host to put a target in the place of a source.
+     * A move request: asks the leader's host to replace the source member with the target.
      *
-     * @param number negative if a drained target takes the replica too
-     * @param source null if the target is one more voter
+     * @param number the id of the move; negative if the target must accept the replica even when drained
+     * @param source the member to replace; null to add the target as an extra voter
      * @param target an observer, whose incarnation is unknown until it has a replica
-     * @param members where the target asks for the outcome
+     * @param members the hosts that the target asks for the outcome
      * @param isProvisional whether the target exists only for this move, and leaves if that fails
      * @param isAwaited whether the sender has begun the move and waits for it; only then is the target added
      */
@@ -62,7 +62,9 @@ sealed interface PlacementMessage {
         }
     }
 
-    /** Asks whether the sender's replica is no member: {@link State#DONE} confirms that. */
+    /**
+     * Asks the group to confirm that the sender's replica is not a member. The answer {@link State#DONE} confirms it.
+     */
     record Question(long number, GroupId group, ClusterId cluster, Incarnation incarnation, boolean isEmpty)
             implements PlacementMessage {}
 
@@ -73,16 +75,16 @@ sealed interface PlacementMessage {
      */
     record Report(long number, State state, long index, String reason) implements PlacementMessage {}
 
-    /** The names are part of the wire format. */
+    /** The state of a move. The constants' names are part of the wire format. */
     enum State {
-        /** Under way, and the target is no member. */
+        /** Under way, and the target is not a member. */
         OUTSIDE,
         /** Under way, and the target is a member. */
         INSIDE,
         /** Under way, but the caller should not wait any longer. */
         SLOW,
         DONE,
-        /** The request does not fit the members. */
+        /** The request is not valid for the group's current configuration. */
         INVALID,
         /** The target does not take the replica. */
         REFUSED,

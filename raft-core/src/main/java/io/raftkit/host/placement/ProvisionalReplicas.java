@@ -18,44 +18,49 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas that this host has only for a move that has not ended. It keeps their orders on disk, and repeats them
- * until it learns the outcome. So a move ends even if all other hosts have forgotten it, and the replica of one that
- * has failed is discarded. An order is saved before its replica is created, so no crash leaves a replica without one.
+ * Tracks the replicas that this host has created as the target of an unfinished move. The host stores each move's order
+ * on disk, and resends it until it learns the outcome. So a move finishes even if all other hosts have forgotten it,
+ * and the replica is deleted if the move fails. The order is stored before the replica is created, so that a crash
+ * cannot leave an untracked replica.
  */
 final class ProvisionalReplicas {
-    private final PlacementContext site;
-    private final PlacementFiles marks;
+    private final PlacementContext context;
+    private final PlacementFiles placementFiles;
     private final Moves moves;
-    private final OrphanReplicaCleaner discards;
+    private final OrphanReplicaCleaner orphanCleaner;
     private final Map<GroupId, Watch> byGroup = new ConcurrentHashMap<>();
 
     /** The orders whose replicas are being created. */
     private final Map<GroupId, Order> expected = new HashMap<>();
 
-    ProvisionalReplicas(PlacementContext site, PlacementFiles marks, Moves moves, OrphanReplicaCleaner discards) {
-        this.site = site;
-        this.marks = marks;
+    ProvisionalReplicas(
+            PlacementContext context, PlacementFiles placementFiles, Moves moves, OrphanReplicaCleaner orphanCleaner) {
+        this.context = context;
+        this.placementFiles = placementFiles;
         this.moves = moves;
-        this.discards = discards;
+        this.orphanCleaner = orphanCleaner;
     }
 
-    /** From any thread. */
+    /** May be called from any thread. */
     boolean contains(GroupId group) {
         return byGroup.containsKey(group);
     }
 
-    /** Completes on the loop when the replica of this move may be created. A host of 0.3.0 sends no order. */
+    /**
+     * Stores the move's order, and completes on the loop when the replica may be created. A host of 0.3.0 sends no
+     * order.
+     */
     CompletableFuture<Void> expect(long move) {
         Order order = moves.order(move).filter(each -> !each.isRepair()).orElse(null);
         if (order == null) {
             return CompletableFuture.completedFuture(null);
         }
         boolean isNewMember =
-                order.members().stream().noneMatch(member -> member.id().equals(site.id()));
+                order.members().stream().noneMatch(member -> member.id().equals(context.id()));
         Order kept = order.with(Incarnation.UNKNOWN, order.isProvisional() || isNewMember, false);
         byGroup.remove(order.group());
         expected.put(order.group(), kept);
-        return marks.keep(kept);
+        return placementFiles.keep(kept);
     }
 
     void created(GroupId group, Incarnation replica) {
@@ -65,19 +70,19 @@ final class ProvisionalReplicas {
         }
     }
 
-    /** Follows each {@link #expect}, whether the replica was created or not. */
+    /** Must be called after each {@link #expect}, whether the replica was created or not. */
     void endCreation(GroupId group) {
         if (expected.remove(group) != null) {
-            marks.forget(group);
+            placementFiles.forget(group);
         }
     }
 
-    /** Takes up a saved order while the host starts, before the application can create another replica. */
+    /** Resumes a saved order while the host starts, before the application can create another replica. */
     void resume(Order order) {
-        Incarnation stored = site.replicas().incarnation(order.group()).orElse(null);
-        site.loop().execute(() -> {
+        Incarnation stored = context.replicas().incarnation(order.group()).orElse(null);
+        context.loop().execute(() -> {
             if (stored == null) {
-                marks.forget(order.group());
+                placementFiles.forget(order.group());
             } else if (order.hasReplica()) {
                 watch(order);
             } else {
@@ -86,7 +91,10 @@ final class ProvisionalReplicas {
         });
     }
 
-    /** This host has offered a replica to a move. A repeated move takes over from one that has failed. */
+    /**
+     * Records that this host has offered a replica as a move's target. If the replica already belongs to an earlier
+     * move, the new move takes it over when the earlier move fails.
+     */
     void offered(long move, Incarnation replica) {
         moves.order(move).ifPresent(order -> {
             Watch present = byGroup.get(order.group());
@@ -101,14 +109,14 @@ final class ProvisionalReplicas {
     }
 
     private void keep(Order order) {
-        var unused = marks.keep(order); // if this fails, the earlier file serves
+        var unused = placementFiles.keep(order); // on failure, the earlier file is sufficient
         watch(order);
     }
 
     private void watch(Order order) {
         Watch watch = new Watch(order);
         byGroup.put(order.group(), watch);
-        site.loop().schedule(site.timeouts(1), watch::tick);
+        context.loop().schedule(context.timeouts(1), watch::tick);
     }
 
     void received(Report report) {
@@ -136,25 +144,25 @@ final class ProvisionalReplicas {
 
         Watch(Order order) {
             this.order = order;
-            this.forgetMembers = site.reach(order.members());
+            this.forgetMembers = context.reach(order.members());
         }
 
         void tick() {
-            Replica replica = site.replicas().running(order.group()).orElse(null);
-            if (replica == null ? !site.replicas().isStored(order.group()) : !isProvisional(replica)) {
+            Replica replica = context.replicas().running(order.group()).orElse(null);
+            if (replica == null ? !context.replicas().isStored(order.group()) : !isProvisional(replica)) {
                 end();
             }
             if (!equals(byGroup.get(order.group()))) {
                 forgetMembers.run();
                 return;
             }
-            site.loop().schedule(site.timeouts(1), this::tick);
+            context.loop().schedule(context.timeouts(1), this::tick);
             if (hasFailed && successor != null) {
                 keep(successor);
             } else if (replica != null && hasFailed) {
                 discard(replica);
             } else if (replica != null) {
-                site.sendToGroup(replica.status(), order.members(), order);
+                context.sendToGroup(replica.status(), order.members(), order);
             }
         }
 
@@ -162,7 +170,7 @@ final class ProvisionalReplicas {
             NodeStatus status = replica.status();
             return replica.node().incarnation().equals(order.target().incarnation())
                     && !(status.configuration()
-                                    .isVoter(site.id(), replica.node().incarnation())
+                                    .isVoter(context.id(), replica.node().incarnation())
                             && status.configurationIndex() <= status.commitIndex());
         }
 
@@ -170,7 +178,7 @@ final class ProvisionalReplicas {
             try {
                 Step.Discard step = new Step.Discard(
                         order.group(), order.cluster(), order.target().incarnation(), order.members());
-                var unused = discards.begin(step).whenComplete((nothing, failure) -> {
+                var unused = orphanCleaner.begin(step).whenComplete((nothing, failure) -> {
                     if (failure instanceof InvalidRequestException && equals(byGroup.get(order.group()))) {
                         foundMember(replica.status().configuration());
                     }
@@ -180,11 +188,15 @@ final class ProvisionalReplicas {
             }
         }
 
-        /** A late driver may have added the observer again, and then stopped. A new order ends that move. */
+        /**
+         * Handles a replica that is still a member after its move failed. A delayed coordinator may have re-added it as
+         * an observer and then stopped, so a new order is needed to finish or undo the move.
+         */
         private void foundMember(Configuration known) {
-            boolean isStaged = known.member(site.id()).stream().allMatch(self -> self.suffrage() == Suffrage.OBSERVER);
+            boolean isStaged =
+                    known.member(context.id()).stream().allMatch(self -> self.suffrage() == Suffrage.OBSERVER);
             if (order.isProvisional() && isStaged) {
-                keep(order.withNumber(Long.signum(order.number()) * site.nonce()));
+                keep(order.withNumber(Long.signum(order.number()) * context.nonce()));
             } else {
                 end();
             }
@@ -192,7 +204,7 @@ final class ProvisionalReplicas {
 
         void end() {
             if (byGroup.remove(order.group(), this)) {
-                marks.forget(order.group());
+                placementFiles.forget(order.group());
             }
         }
     }

@@ -8,12 +8,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Notices that the shared log hangs: groups wait for it, and none of their writes completes. A log that is only slow,
- * or that lets one group wait for its turn, does not hang. Counts rounds, so a pause of the process is no hang either.
+ * or that lets one group wait for its turn, does not count as hung. Counts heartbeat rounds instead of time, so that a
+ * process pause is not mistaken for a hang.
  */
 final class DiskWatch {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
 
-    /** More than the one after which a single group hands over, because a hang moves the leaders of all groups. */
+    /**
+     * Election timeouts until the log counts as hung. A single group gives up leadership after one timeout; this limit
+     * is higher because it moves the leaders of all groups.
+     */
     private static final int MAX_TIMEOUTS = 3;
 
     private final NodeId self;
@@ -33,17 +37,17 @@ final class DiskWatch {
         waiting.addAndGet(change);
     }
 
-    /** From any thread. */
+    /** Records that a write has completed. Called on any thread. */
     void written() {
         hasWritten = true;
     }
 
-    /** From any thread. */
+    /** May be called from any thread. */
     boolean isHung() {
         return isHung;
     }
 
-    /** Counts a heartbeat interval, and returns whether the log hangs from now on. On the raft loop. */
+    /** Counts a heartbeat interval, and returns whether the log has just become hung. On the raft loop. */
     boolean beginsToHang() {
         stalledRounds = hasWritten || waiting.get() == 0 ? 0 : stalledRounds + 1;
         hasWritten = false;

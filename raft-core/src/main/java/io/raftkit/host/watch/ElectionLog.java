@@ -20,7 +20,7 @@ final class ElectionLog {
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long SUMMARY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What the summary counts a replica as. */
+    /** The category of a replica in the summary. */
     enum Standing {
         LEADER,
         FOLLOWER,
@@ -57,7 +57,7 @@ final class ElectionLog {
         return replicas.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /** Whether the next line keeps its level. */
+    /** Whether the next line may be logged at its normal level, rather than at DEBUG. */
     synchronized boolean mayLog() {
         long now = clock.nanoTime();
         if (now - windowBegunAt >= WINDOW_NANOS) {

@@ -20,18 +20,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges one beat with each other host in every heartbeat interval, in place of the heartbeats of quiet groups (ADR
- * 0047). A beat takes no time for each group: groups read the time of the last one when they need it, and get an event
- * only when a host falls silent, restarts or returns. Thread-safe; the rounds run on the raft loop.
+ * Exchanges one host-level heartbeat (a beat) with each other host in every heartbeat interval, in place of the
+ * heartbeats of quiet groups (ADR 0047). The cost of a beat is independent of the number of groups: groups read the
+ * time of the last beat when they need it, and get an event only when a host falls silent, restarts or returns.
+ * Thread-safe; the rounds run on the raft loop.
  */
 public final class HostWatch implements SharedTransport.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
 
-    /** The groups that a returning host wakes in one heartbeat interval. A lost one wakes all at once. */
+    /**
+     * How many groups are woken per heartbeat interval when a host returns. When a host fails, all are woken at once.
+     */
     static final int WAKES_PER_ROUND = 100;
 
-    /** The last beat of a host affects the {@link TimeoutScaler} for so many election timeouts. */
-    private static final int TIMEOUTS_IN_PACE = 4;
+    /** The last beat of a host affects the {@link TimeoutScaler} for this many election timeouts. */
+    private static final int MAX_BEAT_AGE_TIMEOUTS = 4;
 
     private final NodeId self;
     private final SharedTransport transport;
@@ -40,15 +43,15 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
     private final long timeout;
     private final long start;
 
-    /** Before the start, so that the times in beats are positive. */
+    /** The zero point of timestamps in beats. Lies just before the start, so that the timestamps are positive. */
     private final long origin;
 
-    private final TimeoutScaler pace;
+    private final TimeoutScaler scaler;
     private final DiskWatch disk;
     private final ElectionLog log;
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>();
 
-    /** By name, so that all hosts wake their groups in the same order. */
+    /** Sorted by group name, so that all hosts wake their groups in the same order. */
     private final Map<String, Replica> replicas = new ConcurrentSkipListMap<>();
 
     private volatile boolean isClosed;
@@ -61,7 +64,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         /** The other host's clock minus this one's, when its last beat arrived. */
         volatile long offset;
 
-        /** As of its last beat. */
+        /** The round-trip time measured by the peer's last beat, in nanoseconds. */
         volatile long roundTrip;
 
         volatile int slowdown;
@@ -72,7 +75,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         /** Whether a connection has closed since the last round. */
         volatile boolean wasDisconnected;
 
-        // As of the last round.
+        // The peer's start id as of the last round. A different id means that the peer has restarted.
         long knownStart;
         boolean isSilent;
         boolean isAway = true;
@@ -99,19 +102,19 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         this.timeout = config.electionTimeout().toNanos();
         this.start = start;
         this.origin = raft.nanoTime() - 1;
-        this.pace = new TimeoutScaler(self, config);
+        this.scaler = new TimeoutScaler(self, config);
         this.disk = new DiskWatch(self, config);
         this.log = new ElectionLog(self, raft);
     }
 
-    /** Begins to beat. Call it when the transport has started. */
+    /** Starts sending heartbeats. Call it when the transport has started. */
     public void start() {
         transport.listen(this);
         raft.execute(() -> round(raft.nanoTime()));
     }
 
     /**
-     * The part of one start of a group's replica.
+     * Creates the view for one run of a group's node.
      *
      * @param sharesLog whether the replica writes to the host's log
      */
@@ -126,7 +129,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
             Peer peer = peers.computeIfAbsent(from, any -> new Peer(theirs.start(), now));
             peer.start = theirs.start();
             peer.offset = theirs.sentAt() - now;
-            peer.roundTrip = theirs.echo() > 0 ? now - origin - theirs.echo() : 0; // negative if of an earlier start
+            peer.roundTrip = theirs.echo() > 0 ? now - origin - theirs.echo() : 0; // may be < 0 after a restart
             peer.slowdown = theirs.slowdown();
             peer.beatAt = now;
             peer.isDisconnected = false;
@@ -142,7 +145,10 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         }
     }
 
-    /** Runs at whole intervals, as the timers of quiet groups do, so that they wake the thread together. */
+    /**
+     * Sends heartbeats and checks peers. Aligned to multiples of the interval, like the timers of idle groups, so that
+     * one thread wake-up serves all of them.
+     */
     private void round(long due) {
         if (isClosed) {
             return;
@@ -150,7 +156,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
         long now = raft.nanoTime();
         long next = now + interval - Math.floorMod(now, interval);
         raft.schedule(next - now, () -> round(next));
-        adaptPace(now, now - due);
+        updateScaler(now, now - due);
         if (disk.beginsToHang()) {
             replicas.values().forEach(replica -> replica.hostChanged(self));
         }
@@ -165,23 +171,30 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
 
     private HostMessage beat(NodeId to, long now) {
         Peer peer = peers.get(to);
-        return new HostMessage.Beat(start, now - origin, peer == null ? 0 : now + peer.offset, pace.heartbeatFactor());
+        return new HostMessage.Beat(
+                start, now - origin, peer == null ? 0 : now + peer.offset, scaler.heartbeatFactor());
     }
 
-    /** A host that has just fallen silent still counts: it may be so overloaded that its beats are late. */
-    private void adaptPace(long now, long lateness) {
+    /**
+     * Updates the {@link TimeoutScaler} from the peers' delays. A host that has just fallen silent still counts: it may
+     * be so overloaded that its beats are late.
+     */
+    private void updateScaler(long now, long lateness) {
         long delay = lateness;
         int slowdown = 1;
         for (Peer peer : peers.values()) {
-            if (!peer.isDisconnected && now - peer.beatAt < TIMEOUTS_IN_PACE * timeout * pace.timeoutFactor()) {
+            if (!peer.isDisconnected && now - peer.beatAt < MAX_BEAT_AGE_TIMEOUTS * timeout * scaler.timeoutFactor()) {
                 delay = Math.max(delay, peer.roundTrip);
                 slowdown = Math.max(slowdown, peer.slowdown);
             }
         }
-        pace.update(now, delay, slowdown, log.replicas());
+        scaler.update(now, delay, slowdown, log.replicas());
     }
 
-    /** Judges as of the time when the round was due: after a pause of this process, later beats may be unread. */
+    /**
+     * Checks a peer's liveness as of the time when the round was due, because newer heartbeats may still be unread
+     * after a pause of this process.
+     */
     private void check(NodeId host, Peer peer, long due) {
         if (peer.wasDisconnected) { // the transport has told the groups
             peer.wasDisconnected = false;
@@ -193,9 +206,13 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
             replicas.values().forEach(replica -> replica.hostRestarted(host));
         }
         peer.knownStart = latestStart;
-        if (due - peer.beatAt >= timeout * pace.timeoutFactor()) {
+        if (due - peer.beatAt >= timeout * scaler.timeoutFactor()) {
             if (!peer.isSilent) {
-                LOG.warn("host {} has had no beat from {} for {} ms", self, host, (due - peer.beatAt) / 1_000_000);
+                LOG.warn(
+                        "host {} has received no heartbeat from {} for {} ms",
+                        self,
+                        host,
+                        (due - peer.beatAt) / 1_000_000);
                 peer.isSilent = true;
                 peer.isAway = true;
                 replicas.values().forEach(replica -> replica.hostChanged(host));
@@ -207,7 +224,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
 
     private void wakeGradually(NodeId host, Peer peer) {
         if (peer.isSilent) {
-            LOG.info("host {} has beats from {} again", self, host);
+            LOG.info("host {} receives heartbeats from {} again", self, host);
             peer.isSilent = false;
         }
         if (peer.isAway) {
@@ -215,7 +232,7 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
             peer.toWake = replicas.values().iterator();
         }
         for (int woken = 0;
-                woken < Math.max(1, WAKES_PER_ROUND / pace.timeoutFactor()) && peer.toWake.hasNext();
+                woken < Math.max(1, WAKES_PER_ROUND / scaler.timeoutFactor()) && peer.toWake.hasNext();
                 woken++) {
             peer.toWake.next().hostChanged(host);
         }
@@ -242,7 +259,10 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
             this.sharesLog = sharesLog;
         }
 
-        /** A group with a shorter election timeout than the host's stays awake: it would learn of a loss too late. */
+        /**
+         * A group with a shorter election timeout than the host's keeps sending its own heartbeats, because the host
+         * would detect a failure too late for that group.
+         */
         @Override
         public HostHeartbeats beats(RaftConfig ofGroup) {
             return ofGroup.electionTimeout().toNanos() >= timeout ? this : HostHeartbeats.NONE;
@@ -262,12 +282,12 @@ public final class HostWatch implements SharedTransport.Listener, AutoCloseable 
 
         @Override
         public int heartbeatFactor() {
-            return pace.heartbeatFactor();
+            return scaler.heartbeatFactor();
         }
 
         @Override
         public int timeoutFactor() {
-            return pace.timeoutFactor();
+            return scaler.timeoutFactor();
         }
 
         @Override

@@ -6,10 +6,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lengthens the heartbeat intervals and election timeouts of a host's groups while their messages wait long.
+ * Lengthens the heartbeat intervals and election timeouts of a host's groups while messages are delayed by overload.
  *
  * <p>Groups that are awake send at a fixed rate. If that is more than the hosts can handle, answers come too late: no
- * group falls quiet, leaders step down, elections overtake each other, and the load never falls. So the timers grow
+ * group becomes idle, leaders step down, elections interrupt each other, and the load never falls. So the timers grow
  * with the delay of the beats, which wait in the same queues, until the hosts keep up. Timers affect only liveness.
  *
  * <p>Updated on the raft loop; the factors are read on any thread.
@@ -19,22 +19,31 @@ final class TimeoutScaler {
 
     static final int MAX_FACTOR = 64;
 
-    /** An election timeout is longer than so many round trips. */
+    /** The election timeout is scaled to cover at least this many round trips. */
     private static final int ROUND_TRIPS_PER_TIMEOUT = 4;
 
-    /** So many groups are not the cause of a delay. Their host keeps its timers, and so reports faults in time. */
+    /**
+     * A host with at most this many groups is not the cause of an overload. It does not slow its heartbeats, so that
+     * failures are still detected promptly.
+     */
     private static final int FEW_GROUPS = 20;
 
-    /** On a host with more, each so many groups allow the factor one step more. */
+    /** On a larger host, the factor is capped at 1 plus the number of groups divided by this value. */
     private static final int GROUPS_PER_STEP = 2;
 
-    /** The most growth in one round, so that a single pause of the process has little effect. */
+    /**
+     * The maximum multiple by which the factor grows in one round, so that a single pause of the process has little
+     * effect.
+     */
     private static final int MAX_GROWTH = 4;
 
-    /** The factor falls by this part in each lengthened interval: a timeout must outlast heartbeats that are due. */
+    /**
+     * The factor falls by a quarter per scaled heartbeat interval. A faster decay could let timeouts expire before
+     * heartbeats that were scheduled with the old factor.
+     */
     private static final int DECAY_DIVISOR = 4;
 
-    /** The log names an overload from this factor on. */
+    /** An overload warning is logged once the factor reaches this value. */
     private static final int LOGGED_FACTOR = 5;
 
     private final NodeId self;

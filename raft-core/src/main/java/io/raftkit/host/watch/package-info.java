@@ -1,4 +1,4 @@
-/** Internal: hosts watch hosts, so that idle groups need no heartbeats of their own. */
+/** Internal: failure detection between hosts, so that idle groups need no heartbeats of their own. */
 @NullMarked
 package io.raftkit.host.watch;
 

@@ -15,11 +15,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The union of the servers that the groups of a host name, which it passes to the transport. It counts the groups for
- * each address, so a change takes no time for the groups that do not change. Thread-safe.
+ * Merges the peer addresses of all groups on a host, and passes them to the transport. Addresses are reference-counted,
+ * so the cost of a change is independent of the number of groups. Thread-safe.
  *
  * <p>After a host has moved, groups disagree about its address for a while. The transport keeps the address that it has
- * as long as any group names it, so that the connection of all groups stays open. It gets the others as hints.
+ * as long as any group names it, so that the connection of all groups stays open. The transport gets the other
+ * addresses as hints.
  */
 final class AddressBook {
     private final Transport transport;
@@ -72,7 +73,7 @@ final class AddressBook {
         }
     }
 
-    /** Returns whether an address has got its first group or lost its last. */
+    /** Updates the reference counts. Returns whether an address was added or removed. */
     private static boolean recount(Map<Endpoint, Integer> counts, List<Endpoint> before, List<Endpoint> after) {
         int size = counts.size();
         after.forEach(server -> counts.merge(server, 1, Integer::sum));

@@ -44,7 +44,10 @@ final class GroupTransport implements Transport, RiskSource {
     /** Guarded by this. */
     private Names names = Names.NONE;
 
-    /** The servers that the group names or has heard from: a leader may not be a member here yet. */
+    /**
+     * The servers that the group has configured or received messages from. The leader may not be in the local
+     * configuration yet.
+     */
     private volatile List<NodeId> peers = List.of();
 
     /** Whether the host's sum of unprocessed bytes includes this group. */
@@ -112,7 +115,7 @@ final class GroupTransport implements Transport, RiskSource {
         return transport.isReachable(address);
     }
 
-    /** Names the group's cluster in each message, as a lone node does in each connection. */
+    /** Puts the cluster id in each message, because a shared connection's handshake cannot carry it. */
     @Override
     public void send(NodeId to, Envelope envelope) {
         if (!isClosed && receiver != null) {
@@ -152,7 +155,10 @@ final class GroupTransport implements Transport, RiskSource {
         return RiskSource.of(transport);
     }
 
-    /** Tells the other replicas, which then need not wait for an election timeout. The connections stay. */
+    /**
+     * Closes this view and notifies the other replicas, so that they need not wait for an election timeout. The shared
+     * connections stay open.
+     */
     @Override
     public void close() {
         boolean wasOpen;
@@ -250,7 +256,7 @@ final class GroupTransport implements Transport, RiskSource {
         }
     }
 
-    /** A host is connected. Only a replica without a cluster needs to know that. */
+    /** Reports an inbound connection to the node, which needs to know only while it has no cluster yet. */
     void called(NodeId host) {
         if (cluster.equals(ClusterId.NONE)) {
             deliver(node -> node.met(host, ClusterId.NONE));
@@ -267,7 +273,7 @@ final class GroupTransport implements Transport, RiskSource {
         deliver(node -> node.failed(cause));
     }
 
-    /** The node's unprocessed bytes. After it has returned 0, the next message has the group counted again. */
+    /** Returns the node's unprocessed bytes. At 0, the group leaves the host's sum until its next message arrives. */
     long recount() {
         Receiver node = receiver;
         isCounted = false;

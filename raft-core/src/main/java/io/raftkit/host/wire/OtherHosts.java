@@ -20,17 +20,17 @@ import org.slf4j.LoggerFactory;
  * Finds out which other servers are hosts, and sends {@link HostMessage}s only to those: older versions would log each
  * as unknown. Thread-safe.
  *
- * <p>The question is a message that every version can decode, in a group that no host runs. A lone node drops it
- * silently; a host answers {@link HostMessage.IsHost}. Either may be lost, so the question is repeated as long as there
- * are messages from or for the server.
+ * <p>The probe is a message that every version can decode, in a group that no host runs. A standalone node drops it
+ * silently; a host answers {@link HostMessage.IsHost}. Either message may be lost, so the probe is repeated as long as
+ * there are messages from or for the server.
  */
 final class OtherHosts {
     private static final Logger LOG = LoggerFactory.getLogger(OtherHosts.class);
 
-    /** The group of messages that belong to none. It is no file name, so no group of a host has it. */
+    /** The group id of host-level messages. It is not a valid file name, so no group on a host can have it. */
     private static final GroupId NO_GROUP = GroupId.of(".");
 
-    /** An answer to no reads, which would have no effect even in a node's own group. */
+    /** The probe: an empty ReadIndex response, which is harmless even if a node processes it. */
     private static final Envelope QUESTION =
             envelope(new Message.ReadIndexResponse(List.of(), Message.ReadIndexResponse.REFUSED));
 
@@ -42,7 +42,7 @@ final class OtherHosts {
     private final Set<NodeId> hosts = ConcurrentHashMap.newKeySet();
     private final Map<NodeId, Long> askedAt = new ConcurrentHashMap<>();
 
-    /** False once the transport has shown that it is older than the messages between hosts. */
+    /** False once the transport has rejected a host message as unsupported. */
     private volatile boolean isSupported = true;
 
     OtherHosts(Transport transport, EventLoop clock) {
@@ -58,7 +58,7 @@ final class OtherHosts {
         return isSupported && hosts.contains(peer);
     }
 
-    /** Learns from any message, and returns whether it was only a question or an answer. */
+    /** Records whether the sender is a host. Returns true for a probe or its answer, which need no further handling. */
     boolean received(NodeId from, Envelope envelope) {
         Message message = envelope.message();
         if (message instanceof HostMessage) {
@@ -87,7 +87,9 @@ final class OtherHosts {
             return true;
         } catch (UnsupportedOperationException e) {
             isSupported = false;
-            LOG.warn("The transport cannot carry messages between hosts, so groups never fall quiet: {}", e.toString());
+            LOG.warn(
+                    "The transport cannot carry messages between hosts, so idle groups keep sending heartbeats: {}",
+                    e.toString());
             return false;
         }
     }
@@ -101,7 +103,7 @@ final class OtherHosts {
         }
     }
 
-    /** Forgets a server whose connection was lost: it may come back as a lone node. */
+    /** Forgets a server whose connection was lost: it may come back as a standalone node. */
     void forget(NodeId peer) {
         hosts.remove(peer);
         askedAt.remove(peer);

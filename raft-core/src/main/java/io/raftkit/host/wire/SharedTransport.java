@@ -54,7 +54,7 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
     /** The servers that are connected to this one, if the transport reports that. */
     private final Set<NodeId> callers = ConcurrentHashMap.newKeySet();
 
-    /** Receives what concerns the host as a whole. Called on any thread; must not block. */
+    /** Receives host-level messages and events. Called on any thread; must not block. */
     public interface Listener {
         /** A message of another host has arrived. */
         default void received(NodeId from, HostMessage message) {}
@@ -119,19 +119,19 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
         return hosts.send(to, OtherHosts.envelope(message));
     }
 
-    /** Lets this host send to a server that no group names, until the returned task has run. */
+    /** Registers the address of a server that may not belong to any local group. Returns a task that unregisters it. */
     public Runnable reach(Endpoint server) {
         AddressBook.Names names = new AddressBook.Names(List.of(), List.of(server), List.of());
         addresses.replace(AddressBook.Names.NONE, names);
         return () -> addresses.replace(names, AddressBook.Names.NONE);
     }
 
-    /** Whether a server has shown that it is a host, since its last connection was lost. Lone nodes never do. */
+    /** Whether a server has shown that it is a host, since its last connection was lost. Standalone nodes never do. */
     public boolean isHost(NodeId peer) {
         return hosts.contains(peer);
     }
 
-    /** The other servers that are members of at least one running group. The set never changes. */
+    /** The other servers that are members of at least one running group. The returned set is immutable. */
     public Set<NodeId> peers() {
         return addresses.members();
     }
@@ -151,7 +151,7 @@ public final class SharedTransport implements AutoCloseable, RiskSource {
         return transport;
     }
 
-    /** The rest of the transport's redial time, because the other hosts connect once for all groups. */
+    /** The redial time that remains since the transport started. Peers connect once per host, not once per group. */
     Optional<Duration> redialTime() {
         return transport
                 .redialTime()
