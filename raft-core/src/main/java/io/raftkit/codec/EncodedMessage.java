@@ -100,8 +100,8 @@ public final class EncodedMessage {
     }
 
     /**
-     * Whether the message is short, may overtake others of its group, and can cost a leader if it is late: a vote, a
-     * heartbeat, an acknowledgement, or a sign of life between hosts.
+     * Whether the message is short, may overtake others of its group, and can cause a loss of leadership if it is late:
+     * a vote, a heartbeat, an acknowledgement, or a sign of life between hosts.
      */
     public boolean isUrgent() {
         return isUrgent;

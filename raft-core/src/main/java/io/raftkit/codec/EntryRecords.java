@@ -54,7 +54,7 @@ final class EntryRecords {
     /**
      * Reads all bytes of {@code piece}, which may be reused afterwards.
      *
-     * @throws CorruptRecordException if a record is damaged
+     * @throws CorruptRecordException if a record is corrupt
      * @throws IllegalArgumentException if the entries cannot be part of a leader's log
      */
     void take(ByteBuffer piece) throws CorruptRecordException {
@@ -96,7 +96,7 @@ final class EntryRecords {
         if (all != null) {
             all.add(entry);
         } else if (first != null) {
-            // The right capacity if all entries have the length of this one.
+            // Estimate the capacity by assuming that all entries have the same size.
             all = new ArrayList<>(2 + bytesLeft / entry.sizeBytes());
             all.add(first);
             all.add(entry);

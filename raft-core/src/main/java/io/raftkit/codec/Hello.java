@@ -65,7 +65,7 @@ public record Hello(
     public record Versions(int min, int max) {
         public Versions {
             if (min < 1 || max < min) {
-                throw new IllegalArgumentException("protocol versions " + min + " to " + max);
+                throw new IllegalArgumentException("invalid range of protocol versions " + min + " to " + max);
             }
         }
 

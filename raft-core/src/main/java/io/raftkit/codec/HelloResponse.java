@@ -20,7 +20,7 @@ public sealed interface HelloResponse {
             implements HelloResponse {
         public Welcome {
             if (version < 1) {
-                throw new IllegalArgumentException("protocol version " + version);
+                throw new IllegalArgumentException("invalid protocol version " + version);
             }
         }
     }

@@ -112,7 +112,7 @@ final class WireValues {
 
     static long notNegative(String name, long value) {
         if (value < 0) {
-            throw new IllegalArgumentException(name + " is " + value);
+            throw new IllegalArgumentException(name + " is " + value + " but must not be negative");
         }
         return value;
     }

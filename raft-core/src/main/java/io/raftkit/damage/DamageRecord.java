@@ -23,7 +23,10 @@ import org.slf4j.LoggerFactory;
 
 /** The damage that a store has found in its directory, and the files that it has set aside there. Thread-safe. */
 public abstract class DamageRecord implements Verifier {
-    /** Files that are set aside are never deleted, so a directory is mended only so often. */
+    /**
+     * The maximum number of repairs per directory. Each repair keeps a copy of the corrupt files, which is never
+     * deleted automatically.
+     */
     public static final int MAX_SET_ASIDE = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(DamageRecord.class);
@@ -38,7 +41,7 @@ public abstract class DamageRecord implements Verifier {
         this.directory = directory;
     }
 
-    /** Reports damage, and returns true, unless there is some already. */
+    /** Records corruption, unless some is already recorded. Returns whether this is the first report. */
     public final boolean report(String description) {
         boolean isFirst = damage.compareAndSet(null, description);
         Runnable task = watcher;
@@ -48,7 +51,7 @@ public abstract class DamageRecord implements Verifier {
         return isFirst;
     }
 
-    /** The damaged files are no longer in use. */
+    /** Clears the recorded corruption, once the corrupt files are no longer in use. */
     public void mended() {
         damage.set(null);
     }
@@ -63,7 +66,7 @@ public abstract class DamageRecord implements Verifier {
         watcher = task;
     }
 
-    /** Whether a node uses the store, and mends its damage. */
+    /** Whether a node uses the store, and repairs its damage. */
     public final boolean isWatched() {
         return watcher != null;
     }
@@ -108,7 +111,9 @@ public abstract class DamageRecord implements Verifier {
         LOG.warn("Damaged files are set aside in {}", aside);
     }
 
-    /** Creates a directory with all these files, or none: a full disk or a crash must not leave a part that counts. */
+    /**
+     * Links or copies the files into a new directory atomically, so that a crash or a full disk leaves no partial copy.
+     */
     public static void keepIn(Path target, Collection<Path> files) throws IOException {
         Path draft = target.resolveSibling(DRAFT);
         FileTree.delete(draft);
@@ -136,7 +141,7 @@ public abstract class DamageRecord implements Verifier {
         try {
             Files.createLink(kept, file);
         } catch (FileSystemException | UnsupportedOperationException e) {
-            if (Files.exists(file)) { // the damage may be that it is missing
+            if (Files.exists(file)) { // the file may be missing altogether
                 try (FileChannel copy =
                         PrivateFiles.open(kept, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                     Files.copy(file, Channels.newOutputStream(copy));

@@ -24,12 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The damage of a state on disk. A start does not read a whole state, so a note in its directory makes the next one do
- * that.
+ * Tracks corruption of a state on disk. A normal start does not read the whole state, so detected corruption is
+ * recorded in a marker file, which makes the next start verify everything.
  *
- * <p>A state that cannot be opened has no state machine that could restore a snapshot. {@link #open} then asks the store
- * for a stand-in: an empty state that reports the damage, and leaves the files as they are until it is restored. The
- * request is a file, because the application's code opens the store.
+ * <p>If the state cannot even be opened, there is no state machine into which to restore a snapshot. {@link #open} then
+ * asks the store for a placeholder (the stand-in): an empty state that reports the damage, and leaves the files as they
+ * are until it is restored. The request is a file, because the application's code opens the store.
  */
 public final class StateDamage extends DamageRecord {
     private static final Logger LOG = LoggerFactory.getLogger(StateDamage.class);
@@ -44,7 +44,7 @@ public final class StateDamage extends DamageRecord {
         super(directory);
     }
 
-    /** Connects the store, once it is open, and verifies it if an earlier node has found damage. */
+    /** Connects the store, once it is open, and verifies it if a previous run has found damage. */
     public void opened(Verifier ofStore, Closeable opened) throws IOException {
         passes = ofStore;
         store = opened;
@@ -62,11 +62,11 @@ public final class StateDamage extends DamageRecord {
     /** Reports damage, and returns the exception for the read that has found it. */
     public DamagedStateException found(DamagedStateException damage) {
         String description = String.valueOf(damage.getMessage());
-        if (isWatched() && damage().isEmpty()) { // first: the node may mend it at once
+        if (isWatched() && damage().isEmpty()) { // before the report, which may trigger the repair at once
             try {
                 DurableFiles.write(directory.resolve(NOTE), Bytes.utf8(description + "\n"));
             } catch (IOException e) {
-                LOG.debug("cannot note the damage in {}: the next node finds it in the background", directory, e);
+                LOG.debug("cannot record the damage in {}: a background scan will find it again", directory, e);
             }
         }
         report(description);
@@ -83,7 +83,7 @@ public final class StateDamage extends DamageRecord {
         super.mended();
     }
 
-    /** The damage that the node of a state has found, and not mended yet. Needs no lock. */
+    /** The damage that the node of a state has found, and not repaired yet. Needs no lock. */
     public static Optional<String> notedIn(Path directory) throws IOException {
         return textOf(directory.resolve(NOTE));
     }
@@ -95,8 +95,8 @@ public final class StateDamage extends DamageRecord {
     }
 
     /**
-     * Keeps the last entry and the members of a durable commit outside the state: with a stand-in, the node needs them to
-     * ask for another state. Needs no sync, because an older copy is still true, and a torn one is ignored.
+     * Keeps the last entry and the members of a durable commit outside the state: with a stand-in, the node needs them
+     * to ask for another state. Needs no sync, because an older copy is still true, and a torn one is ignored.
      */
     public void committed(SnapshotMetadata commit) {
         Bytes encoded = new Snapshot(commit, 0, 0).encode();
@@ -105,11 +105,11 @@ public final class StateDamage extends DamageRecord {
             file.write(encoded.asByteBuffer(), 0);
             file.truncate(encoded.length());
         } catch (IOException e) {
-            LOG.debug("cannot note the last commit in {}, which the next one tries again", directory, e);
+            LOG.debug("cannot record the last commit in {}; the next commit tries again", directory, e);
         }
     }
 
-    /** A commit that was {@linkplain #committed noted}. */
+    /** The last commit recorded by {@link #committed}; empty if the record is missing or corrupt. */
     public Optional<Snapshot> lastCommit() {
         try {
             return Optional.of(Snapshot.decode(Bytes.wrap(Files.readAllBytes(directory.resolve(LAST_COMMIT)))));
@@ -128,7 +128,7 @@ public final class StateDamage extends DamageRecord {
         return description.isPresent();
     }
 
-    /** Opens the state machine of a node; with a stand-in, if its state is too damaged for that. */
+    /** Opens the state machine of a node. If the state is too corrupt to open, retries with an empty stand-in state. */
     public static StateMachine open(Supplier<? extends StateMachine> opener) {
         try {
             return opener.get();
@@ -142,7 +142,7 @@ public final class StateDamage extends DamageRecord {
                 if (MachineStack.of(standIn).verifier().damage().isPresent()) {
                     return standIn;
                 }
-                if (standIn instanceof AutoCloseable closeable) { // the node would take it for a new state
+                if (standIn instanceof AutoCloseable closeable) { // it would be mistaken for a new state
                     closeable.close();
                 }
             } catch (Exception e) {
@@ -152,7 +152,7 @@ public final class StateDamage extends DamageRecord {
         }
     }
 
-    /** Leads {@link #open} to the store. */
+    /** Carries the store's {@link StateDamage} through the application's code to {@link #open}. */
     private static final class Found extends DamagedStateException {
         private static final long serialVersionUID = 1;
 

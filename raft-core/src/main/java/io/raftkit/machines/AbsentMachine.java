@@ -22,11 +22,13 @@ public final class AbsentMachine {
     private static final int CHUNK_BYTES = 64 << 10;
     private static final int NO_COMMAND = -1;
 
-    /** A command without its address or, if that is null, the end of the context's session. */
+    /**
+     * A missed entry: a command without its prefix or, if {@code command} is null, the end of the context's session.
+     */
     public record Missed(ApplyContext context, @Nullable Bytes command) {
         private static final int OVERHEAD_BYTES = 128;
 
-        /** Publishes no events, and shares no buffer of the log. */
+        /** Copies an entry for later replay. The copy discards events, and shares no buffer with the log. */
         static Missed copyOf(ApplyContext context, @Nullable Bytes command) {
             return new Missed(
                     context.withPublisher(event -> {}), command == null ? null : Bytes.copyOf(command.toByteArray()));
@@ -50,7 +52,10 @@ public final class AbsentMachine {
             }
         }
 
-        /** Never {@link Checked#BY_EARLIER_VERSION}: a version that lacks a field of the command must not apply it. */
+        /**
+         * Reads an entry. Never marks it {@link Checked#BY_EARLIER_VERSION}: a version that lacks a field of the
+         * command must not apply it.
+         */
         static Missed read(DataInputStream source) throws IOException {
             ApplyContext context = new ApplyContext(
                     source.readLong(),
@@ -73,21 +78,23 @@ public final class AbsentMachine {
         }
     }
 
-    /** The application version in force when the state was captured. */
+    /** The application version in effect when the state was captured. */
     private final int version;
 
     private final List<Missed> missed = new ArrayList<>();
     private long missedBytes;
     private long firstLost;
 
-    /** Null if no snapshot had one: the missed entries then follow the initial state. */
+    /** The serialized state. Null if no snapshot contained it; the missed entries then apply to the initial state. */
     private @Nullable List<Bytes> state;
 
     AbsentMachine(int version) {
         this.version = version;
     }
 
-    /** Passes on the missed entries, outside the scope of the snapshot as on the other members. */
+    /**
+     * Replays the missed entries outside the {@link SnapshotScope}, so that they are applied as on the other members.
+     */
     public void replay(Consumer<Missed> applier) {
         SnapshotScope.outside(() -> {
             missed.forEach(applier);
@@ -108,7 +115,7 @@ public final class AbsentMachine {
         return firstLost;
     }
 
-    /** Keeps an entry if it fits. No entry is kept after one that was not. */
+    /** Keeps an entry if it fits. Once an entry is dropped, all later entries are dropped too. */
     void add(Missed entry, long freeBytes) {
         if (firstLost != 0) {
             return;

@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machines that the log or a snapshot has, and this server lacks. It cannot stop at them, because earlier
- * releases removed a state machine by leaving it out. So it carries their states and missed entries from snapshot to
- * snapshot, and a server that has the state machine applies those entries when it restores one. On the apply loop.
+ * The state machines that the log or a snapshot has, and this server lacks. The server must not fail because of them,
+ * because earlier releases removed a state machine by leaving it out. Instead, the server carries their states and
+ * missed entries from snapshot to snapshot, and a server that has the state machine applies those entries when it
+ * restores such a snapshot. On the apply loop.
  */
 public final class AbsentMachines implements RiskSource {
     /** The part of a snapshot with the missed entries. Earlier releases drop it, like any unknown part. */
@@ -34,7 +35,10 @@ public final class AbsentMachines implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(AbsentMachines.class);
     private static final long MAX_MISSED_BYTES = 16 << 20;
 
-    /** Behind a wrapper that hides the names, clients can put any name into the log. */
+    /**
+     * Limits the tracked names. If a wrapper hides {@code StateMachines}, names are not validated, and clients can put
+     * any name into the log.
+     */
     private static final int MAX_NAMES = 256;
 
     private final Predicate<MachinePrefix> isRemoved;
@@ -59,7 +63,10 @@ public final class AbsentMachines implements RiskSource {
         areNamesChecked = true;
     }
 
-    /** Whether the member that admitted a command had its state machine in force, and so has applied it. */
+    /**
+     * Whether the command is known to take effect on other members, because the member that accepted it verified that
+     * its state machine is active.
+     */
     public boolean countsElsewhere(ApplyContext context) {
         return context.features() >= Levels.SHAPES && (areNamesChecked || context.checked() != Checked.NO);
     }
@@ -76,7 +83,7 @@ public final class AbsentMachines implements RiskSource {
         }
     }
 
-    /** Keeps the end of the context's session. */
+    /** Records a session end for each absent state machine. */
     public void missSessionEnd(ApplyContext context) {
         parts.values().forEach(part -> miss(part, context, null));
     }
@@ -94,7 +101,7 @@ public final class AbsentMachines implements RiskSource {
     /**
      * The further parts of a snapshot: {@link #MISSED}, and then each state under its own name.
      *
-     * @param isShared whether the snapshot would have names without them
+     * @param isShared whether the snapshot would use the multi-machine format even without the absent state machines
      */
     public Map<MachinePrefix, Capture> capture(boolean isShared) {
         if (parts.isEmpty()) {
@@ -151,7 +158,10 @@ public final class AbsentMachines implements RiskSource {
                 .keepState(state);
     }
 
-    /** Takes out a state machine of this server; null unless the writer of the snapshot lacked it. */
+    /**
+     * Removes and returns the missed entries for a state machine that this server has. Returns null unless the server
+     * that wrote the snapshot lacked that state machine.
+     */
     public @Nullable AbsentMachine take(MachinePrefix address) {
         return parts.remove(address);
     }

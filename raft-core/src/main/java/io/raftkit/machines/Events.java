@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the events of several state machines apart. A node keeps each with the {@link MachinePrefix} of its state machine in
- * front, and with another mark in it if that is the first one. Followers get the events of one state machine, without
- * an address:
+ * Separates the events of several state machines. A node stores each event behind the {@link MachinePrefix} of its
+ * state machine, and uses a different mark for the first state machine. Subscribers get the events of one state
+ * machine, without the prefix:
  *
  * <pre>
  *   kept                   events()   machine("a").events()   machine("b").events()
@@ -24,7 +24,7 @@ public final class Events {
 
     private Events() {}
 
-    /** An event of the first state machine, which has this address, as a node keeps it. */
+    /** Encodes an event of the first state machine in its stored form. */
     public static Bytes ofFirst(MachinePrefix address, Bytes content) {
         byte[] event = new byte[address.header().length() + content.length()];
         address.header().copyTo(event, 0);
@@ -52,7 +52,7 @@ public final class Events {
         return MachinePrefix.in(content) == null ? content : null;
     }
 
-    /** The content of an event of the state machine at an address; null if it is another one's. */
+    /** The content of an event of the state machine with this prefix; null if it is another one's. */
     static @Nullable Bytes at(MachinePrefix address, Bytes event) {
         int length = address.header().length();
         boolean isOwn = event.length() >= length

@@ -12,13 +12,16 @@ import org.jspecify.annotations.Nullable;
  *   mark (8 bytes)   length of the name (1 byte)   name in UTF-8   content
  * </pre>
  *
- * <p>The result of a command with an address begins with a byte: whether it was applied. If {@code StateMachines}
- * are nested, there is one header and one such byte for each level.
+ * <p>The result of a command with a prefix begins with a byte: whether it was applied. If {@code StateMachines} are
+ * nested, there is one header and one such byte for each level.
  *
  * @param header everything before the content
  */
 public record MachinePrefix(Bytes header) {
-    /** Random, so that no command of an application that has only one state machine begins with it. */
+    /**
+     * The magic number that starts a prefix. Random, so that no command of an application that has only one state
+     * machine begins with it.
+     */
     public static final long MARK = 0x9E5B_D1C7_36A8_F042L;
 
     private static final int NAME = Long.BYTES + 1;
@@ -55,13 +58,13 @@ public record MachinePrefix(Bytes header) {
         return Bytes.wrap(header);
     }
 
-    /** The address in front of a message; null if it has none. */
+    /** The prefix in front of a message; null if it has none. */
     public static @Nullable MachinePrefix in(Bytes message) {
         int length = endOfHeader(message, 0, MARK);
         return length == 0 ? null : new MachinePrefix(message.slice(0, length));
     }
 
-    /** Like {@link #in}, together with the addresses of all nested levels. */
+    /** Like {@link #in}, together with the prefixes of all nested levels. */
     public static @Nullable MachinePrefix allIn(Bytes message) {
         int length = 0;
         for (int end = endOfHeader(message, 0, MARK); end > length; end = endOfHeader(message, end, MARK)) {
@@ -78,7 +81,7 @@ public record MachinePrefix(Bytes header) {
         return Math.min(at + NAME + (message.at(at + Long.BYTES) & 0xFF), message.length());
     }
 
-    /** The address of a state machine inside the one at this address. */
+    /** The prefix of a state machine that is nested inside the state machine with this prefix. */
     public MachinePrefix then(MachinePrefix inner) {
         return new MachinePrefix(on(inner.header));
     }
@@ -87,13 +90,13 @@ public record MachinePrefix(Bytes header) {
         return header.slice(NAME).toUtf8();
     }
 
-    /** Whether a state machine can have this address. One in a command may be any bytes. */
+    /** Whether this prefix holds a valid name. A prefix parsed from a command may contain arbitrary bytes. */
     boolean isValid() {
         byte[] name = Bytes.utf8(name()).toByteArray();
         return name.length > 0 && headerOf(name).equals(header);
     }
 
-    /** The reason to refuse a command for an unknown state machine, or one that is not in force. */
+    /** The reason to refuse a command for an unknown state machine, or one that is not active. */
     public String missing() {
         return "not all members have the state machine " + name();
     }
@@ -114,12 +117,15 @@ public record MachinePrefix(Bytes header) {
         return join(Bytes.wrap(new byte[] {REFUSED}), Bytes.utf8(reason));
     }
 
-    /** Whether the answer to a command with an address holds a result, and not the reason for a refusal. */
+    /** Whether the answer to a command with a prefix holds a result, and not the reason for a refusal. */
     public static boolean isApplied(Bytes answer) {
         return !answer.isEmpty() && answer.at(0) == APPLIED;
     }
 
-    /** The result of a command that was sent to this address. */
+    /**
+     * Extracts the result from the answer to a command with this prefix. Throws if it was refused or the result is
+     * lost.
+     */
     public Bytes result(Bytes answer) {
         Bytes result = answer;
         for (int at = 0; at < header.length(); at = endOfHeader(header, at, MARK)) {

@@ -220,7 +220,10 @@ public final class MachineStack implements RiskSource {
                 .toList();
     }
 
-    /** Only the innermost layer that can have a method counts: the layers around it are assumed to delegate. */
+    /**
+     * Whether wrappers must delegate a method to this layer. Only an override in the innermost layer that supports the
+     * method counts, because outer layers are assumed to override it just to delegate.
+     */
     private static boolean needs(Layer layer, String method) {
         return MachineClass.of(layer.machine()).overridden().contains(method)
                 && layer.inner().stream()

@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One of several {@code StateMachines}. A snapshot may lack any but the first, which must then be empty again. A state
- * machine has no method for that, so its initial state is captured before its first change.
+ * One of several {@code StateMachines}. Any state machine but the first may be missing from a snapshot, and must be
+ * reset when that snapshot is restored. State machines have no reset method, so its initial state is captured before
+ * its first change.
  */
 public final class NamedMachine implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(NamedMachine.class);
@@ -38,7 +39,10 @@ public final class NamedMachine implements RiskSource {
     private boolean isChanged;
     private volatile List<Risk> risks = List.of();
 
-    /** The state before the first change; null until then, or if it could not be captured. In no scope. */
+    /**
+     * The state before the first change; null until then, or if it could not be captured. Captured outside any
+     * {@link SnapshotScope}.
+     */
     private @Nullable Bytes initial;
 
     private NamedMachine(MachinePrefix address, StateMachine machine, int since, boolean isFirst) {
@@ -52,7 +56,7 @@ public final class NamedMachine implements RiskSource {
         return new NamedMachine(address, machine, 0, true);
     }
 
-    /** A further state machine, which is in force from the application version {@code since} on. */
+    /** A further state machine, which is active from the application version {@code since} on. */
     public static NamedMachine further(MachinePrefix address, StateMachine machine, int since) {
         return new NamedMachine(address, machine, since, false);
     }
@@ -92,13 +96,16 @@ public final class NamedMachine implements RiskSource {
         return context.applicationVersion() >= since;
     }
 
-    /** The context of an entry for this state machine, which puts the address on its events. */
+    /** The context of an entry for this state machine, which puts the prefix on its events. */
     public ApplyContext contextOf(ApplyContext context) {
         return context.withPublisher(
                 event -> context.publish(isFirst ? Events.ofFirst(address, event) : address.on(event)));
     }
 
-    /** Puts the address on the commands of timers. The first needs none, so members without names can apply them. */
+    /**
+     * Adds the prefix to timer commands. Commands of the first state machine get no prefix, so that members with a
+     * plain state machine can apply them.
+     */
     public TimerSource<Bytes> addressed(TimerSource<Bytes> timers) {
         UnaryOperator<Bytes> addressing =
                 command -> isFirst && MachinePrefix.in(command) == null ? command : address.on(command);
@@ -111,8 +118,9 @@ public final class NamedMachine implements RiskSource {
     }
 
     /**
-     * Empties a state machine that is not in force yet. Below {@link Levels#REVISED_RULES} it is told of ended
-     * sessions, and each server replays another number of those entries, depending on its snapshot.
+     * Resets a state machine that is not active yet. Below {@link Levels#REVISED_RULES}, it is notified of ended
+     * sessions anyway. Each server replays a different number of those entries, depending on its snapshot, so the
+     * states would diverge without the reset.
      */
     public void resetUnlessInForce(int applicationVersion) {
         if (isChanged && initial != null && applicationVersion < since) {
@@ -161,7 +169,7 @@ public final class NamedMachine implements RiskSource {
             });
             return Bytes.wrap(state.toByteArray());
         } catch (IOException | RuntimeException e) {
-            // Alone, a state machine also goes on if a capture fails.
+            // Not fatal, just as a failed capture does not stop a node with a single state machine.
             LOG.info("the initial state of the state machine {} is not kept: {}", address.name(), e.toString());
             return null;
         }

@@ -24,13 +24,16 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
         this.absent = absent;
     }
 
-    /** Lets later captures contain all parts, and returns the application version in which all are in force. */
+    /** Lets later captures contain all parts, and returns the application version in which all are active. */
     public int captureAll() {
         share.run();
         return parts.stream().mapToInt(NamedMachine::since).max().orElse(0);
     }
 
-    /** False for a wrapper that only returns the list of the {@code StateMachines} inside it. */
+    /**
+     * Whether {@code machine} is the {@code StateMachines} that owns this list, rather than a wrapper that returns the
+     * same list.
+     */
     boolean belongTo(StateMachine machine) {
         return owner.equals(machine);
     }
@@ -49,7 +52,7 @@ public final class NamedMachines extends AbstractList<StateMachine> implements R
         return parts.size();
     }
 
-    /** The first comes first. */
+    /** The state machines by name, in the order in which they were added. */
     public Map<String, StateMachine> byName() {
         Map<String, StateMachine> named = new LinkedHashMap<>();
         parts.forEach(part -> named.put(part.address().name(), part.machine()));

@@ -18,15 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps commands, queries and snapshots of {@code StateMachines} from a state machine without names, which would take
- * them for its own.
+ * Prevents commands, queries and snapshots in the format of {@code StateMachines} from reaching a plain state machine,
+ * which would misread them as its own data.
  *
  * <p>A state machine that reports no wrapped ones may still be a wrapper that hides {@code StateMachines}. When the
- * first address arrives, it gets the query {@link #PROBE}, which only {@code StateMachines} answers with {@link
- * #ANSWER}. An application that uses no names never sees that query.
+ * first prefixed request arrives, the state machine gets the query {@link #PROBE}, which only {@code StateMachines}
+ * answers with {@link #ANSWER}. An application that uses no names never sees that query.
  */
 public final class RoutingGuard implements RiskSource {
-    /** An address with an empty name, which no state machine can have. */
+    /** A prefix with an empty name, which no state machine can have. */
     public static final Bytes PROBE = MachinePrefix.nameless();
 
     public static final Bytes ANSWER = Bytes.utf8("io.raftkit.StateMachines");
@@ -36,13 +36,16 @@ public final class RoutingGuard implements RiskSource {
     private final StateMachine machine;
     private final List<NamedMachines> visible;
 
-    /** Whether the state machine has names; null until it was probed. Written on the apply loop. */
+    /**
+     * Whether the state machine is or wraps a {@code StateMachines}; null until it was probed. Written on the apply
+     * loop.
+     */
     private volatile @Nullable Boolean exist;
 
     private volatile List<Risk> risks = List.of();
 
     /**
-     * Creates the names of a node's state machine.
+     * Creates the guard for a node's state machine.
      *
      * @param visible the parts of each {@code StateMachines} that it reports to wrap
      * @param mayHide whether it has a layer that could wrap others without reporting them
@@ -63,7 +66,10 @@ public final class RoutingGuard implements RiskSource {
         return exist != null;
     }
 
-    /** Whether the state machine has names. On the apply loop, unless they {@link #areKnown}. */
+    /**
+     * Whether the state machine is or wraps a {@code StateMachines}. Call on the apply loop, unless {@link #areKnown}
+     * is true.
+     */
     private boolean exist() {
         Boolean known = exist;
         if (known == null) {
@@ -78,13 +84,13 @@ public final class RoutingGuard implements RiskSource {
             Bytes answer = machine.query(PROBE);
             return IntStream.rangeClosed(0, answer.length() - ANSWER.length()) // a wrapper may add to it
                     .anyMatch(at -> answer.slice(at, ANSWER.length()).equals(ANSWER));
-        } catch (RuntimeException | Error e) { // as for any query
+        } catch (RuntimeException | Error e) { // a failed query must not stop the node
             LOG.debug("the state machine has no names", e);
             return false;
         }
     }
 
-    /** Refuses a client's command or query with an address, unless the state machine has names. */
+    /** Refuses a prefixed command or query if the node has only a plain state machine. */
     public void requireFor(Bytes request) {
         MachinePrefix address = MachinePrefix.in(request);
         if (address != null && !exist()) {
@@ -93,14 +99,15 @@ public final class RoutingGuard implements RiskSource {
         }
     }
 
-    /** Whether a member may lack the state machine at an address. False if a wrapper hides the names. */
+    /** Whether a member may lack the state machine with this prefix. False if a wrapper hides the names. */
     public boolean mayBeMissing(MachinePrefix address, int applicationVersion) {
         return !visible.isEmpty() && visible.stream().noneMatch(parts -> parts.hasInForce(address, applicationVersion));
     }
 
     /**
-     * Stops a node without names at a command with an address. It can neither apply nor skip the command, because it
-     * does not know whether the name is that of its own state machine. Earlier levels keep their effect.
+     * Stops a node that has only a plain state machine when it reaches a prefixed command. The node can neither apply
+     * nor skip the command, because it does not know whether the name refers to its own state machine. Below feature
+     * level 2, the command is still applied for compatibility, and a risk is reported.
      */
     public void requireToApply(ApplyContext context, Bytes command) {
         MachinePrefix address = MachinePrefix.in(command);
@@ -118,11 +125,17 @@ public final class RoutingGuard implements RiskSource {
                     Risk.Kind.STATE_IN_DOUBT,
                     "entry " + context.index() + ": " + problem
                             + ", which has applied it. Give the server the StateMachines of the others"));
-            LOG.warn("entry {}: {}. That one gets it, so its state may be wrong from now on", context.index(), problem);
+            LOG.warn(
+                    "entry {}: {}. That state machine applies the command, so its state may be wrong from now on",
+                    context.index(),
+                    problem);
         }
     }
 
-    /** Returns the state in a snapshot; stops a node without names if that is one of several state machines. */
+    /**
+     * Returns the snapshot's stream. Stops the node if the snapshot holds named state machines, but the node has only a
+     * plain state machine.
+     */
     public InputStream requireToRestore(InputStream state) throws IOException {
         InputStream source = state.markSupported() ? state : new BufferedInputStream(state);
         source.mark(Long.BYTES);

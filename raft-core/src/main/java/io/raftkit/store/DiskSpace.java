@@ -23,7 +23,7 @@ final class DiskSpace {
     private boolean isShort;
     private boolean isRetryScheduled;
 
-    /** Leaves the calls of the listener to {@code callbacks}, and runs {@code retry} on the disk loop. */
+    /** Queues listener calls in {@code callbacks}, and runs {@code retry} on the disk loop. */
     DiskSpace(DeferredCallbacks callbacks, Runnable retry) {
         this.callbacks = callbacks;
         this.retry = retry;
@@ -76,7 +76,10 @@ final class DiskSpace {
         }
     }
 
-    /** Uses the same timer for a {@link IdleMark}. A loop that refuses it must not fail writes that are durable. */
+    /**
+     * Schedules an {@link IdleMark} on the retry timer. Ignores a scheduling failure, which must not fail durable
+     * writes.
+     */
     void markLater(Context context) {
         try {
             retryLater(context);

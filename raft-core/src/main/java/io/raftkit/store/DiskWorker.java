@@ -27,7 +27,7 @@ public final class DiskWorker {
 
     private boolean wasRefused;
 
-    // Created once: a write should leave little garbage.
+    // Cached to avoid an allocation per write.
     private final Runnable drain = this::drain;
     private final Runnable commit = this::commit;
     private final Runnable preallocate = this::preallocate;
@@ -124,7 +124,10 @@ public final class DiskWorker {
         }
     }
 
-    /** A disk that has refused a file gets one more attempt at that first, because a failed mark ends the log. */
+    /**
+     * Writes the {@link IdleMark} if the log is idle. After a failed write or allocation, waits for one retry first,
+     * because a failure to write the mark would fail the whole log.
+     */
     private void markIfIdle() {
         boolean isRefused = queue.shortage() != null || preallocation.hasFailed();
         if (isRefused ? wasRefused : queue.isEmpty()) {

@@ -61,7 +61,7 @@ final class GroupCommit {
         }
     }
 
-    /** Passes on the last compaction, if the log has its entry; returns whether it may have freed space. */
+    /** Runs the pending compaction once its last entry has been written. Returns whether space may have been freed. */
     private boolean compact() throws IOException {
         LogId upTo = queue.takeCompaction(batch);
         if (upTo == null) {
@@ -85,7 +85,10 @@ final class GroupCommit {
         batch.complete(callbacks, context.listener(), nanos);
     }
 
-    /** Puts writes that found no space back at the front of the queue. They wait, unless others have made progress. */
+    /**
+     * Puts writes that found no space back at the front of the queue. They wait for space only if no write of the batch
+     * succeeded.
+     */
     private void putBack(NoSpaceException missing) {
         boolean isStuck = batch.applied() == 0;
         queue.putBack(batch, isStuck ? missing : null);

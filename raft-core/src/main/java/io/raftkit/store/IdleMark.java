@@ -3,8 +3,9 @@ package io.raftkit.store;
 import java.io.IOException;
 
 /**
- * A log that takes an invalid last batch for a torn write, unless a later write proves that it was durable. An idle log
- * has no later write, so its store asks for a mark within a second. Called while no change waits for a sync.
+ * A log whose recovery treats an invalid last batch as a torn write, unless a later write proves that the batch was
+ * durable. On an idle log, corruption of the last batch would thus go unnoticed, so the store has a small record (the
+ * mark) written within a second. Methods are called only while there are no unsynced changes.
  */
 public interface IdleMark {
     /** Whether only a mark can prove that the last batch is durable. */

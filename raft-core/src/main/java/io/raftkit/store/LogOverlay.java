@@ -58,7 +58,7 @@ final class LogOverlay {
     /**
      * Adds a write.
      *
-     * @param number counts writes and resets
+     * @param number the sequence number of the write; resets are numbered too
      * @return whether it removes entries
      * @throws IllegalArgumentException if it does not fit the log; nothing is changed then
      */
@@ -72,7 +72,8 @@ final class LogOverlay {
         long index = end;
         for (LogEntry entry : write.entries()) {
             if (entry.index() != ++index) {
-                throw new IllegalArgumentException(entry + " cannot stand at " + index + ", where the log goes on");
+                throw new IllegalArgumentException(
+                        entry + " cannot be appended: the next index of the log is " + index);
             }
         }
         if (end < last) {

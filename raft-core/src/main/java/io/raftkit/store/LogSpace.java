@@ -15,7 +15,7 @@ public interface LogSpace {
     /** See {@link BlockingLog#usableBytes}. */
     OptionalLong usableBytes() throws IOException;
 
-    /** The space of a lone node's log. */
+    /** The space of a standalone node's log. */
     static LogSpace of(BlockingLog log) {
         return new LogSpace() {
             @Override

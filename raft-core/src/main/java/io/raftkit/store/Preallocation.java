@@ -44,7 +44,7 @@ final class Preallocation {
         state = State.DUE;
     }
 
-    /** Does the next part, and reports how much space the disk has. An exception is no failure of the log. */
+    /** Does the next part, and reports how much space the disk has. An exception does not fail the log. */
     void advance(LogSpace log, Context context) {
         measure(log, context);
         State next = State.FAILED;
@@ -68,7 +68,7 @@ final class Preallocation {
             measuredAt = now;
             try {
                 log.usableBytes().ifPresent(bytes -> space.measured(context, bytes));
-            } catch (IOException | RuntimeException e) { // no reason to refuse writes, but to keep the log short
+            } catch (IOException | RuntimeException e) { // report no space, so that the node keeps its log short
                 space.measured(context, 0);
             }
         }

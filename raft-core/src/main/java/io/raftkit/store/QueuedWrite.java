@@ -45,9 +45,9 @@ final class QueuedWrite extends CompletableFuture<Void> implements Runnable {
     }
 
     /**
-     * Shows the write to readers.
+     * Makes the write visible to readers.
      *
-     * @param number counts writes
+     * @param number the sequence number of the write
      * @throws IllegalArgumentException if it does not fit the log
      */
     void show(LogOverlay overlay, long number) {

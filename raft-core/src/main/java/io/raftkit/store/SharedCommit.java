@@ -15,13 +15,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the queued writes of many replicas durable with one sync. Replicas take turns, each with a limit of bytes. One
- * whose write finds no space waits aside, so that the others can still write terms and votes.
+ * Makes the queued writes of many replicas durable with one sync. Replicas take turns, each with a limit of bytes. A
+ * replica whose write finds no space is parked, so that the others can still write terms and votes.
  *
  * <p>The caller holds the disk lock of the {@link SharedStore}, except for {@link #offer} and {@link #hasWork}.
  */
 final class SharedCommit {
-    /** The bytes of one replica in a batch, while other replicas write too. One that writes alone may fill it. */
+    /**
+     * The maximum bytes per replica in a batch while several replicas write. A sole writer may fill the whole batch.
+     */
     private static final long TURN_BYTES = 1 << 20;
 
     private static final long ALONE_NANOS = 1_000_000_000;
@@ -50,7 +52,7 @@ final class SharedCommit {
         this.sharedAt = clock.nanoTime() - ALONE_NANOS;
     }
 
-    /** Gives a replica a turn, and returns true, if it has work and no turn yet. */
+    /** Queues a replica for a batch if it has work and is not queued yet. Returns whether it was queued. */
     boolean offer(SharedView view) {
         return view.queue.claimDrain(false) && ready.add(view);
     }
@@ -133,7 +135,7 @@ final class SharedCommit {
                 view.batch.complete(callbacks, view.listener(), nanos);
             }
             view.batch.clear();
-            if (!view.equals(lastWriter)) { // a replica that writes alone would grow its arrays for each batch
+            if (!view.equals(lastWriter)) { // trimming a sole writer would regrow its arrays for each batch
                 view.queue.overlay().trim();
             }
             LogId upTo = view.queue.takeCompaction(view.batch);
@@ -151,7 +153,7 @@ final class SharedCommit {
         return hasDropped;
     }
 
-    /** Why a replica waits; null if none does. */
+    /** The out-of-space error on which replicas are waiting; null if none is waiting. */
     @Nullable
     NoSpaceException shortage() {
         return waiting.isEmpty() ? null : shortage;

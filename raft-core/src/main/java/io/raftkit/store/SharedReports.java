@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Passes reports about a shared disk to the host, and to the replicas that need them. All replicas hear when the state
- * of the disk changes. Reports that recur cost nothing for each idle replica: the free space goes to a replica with its
- * next sync, and a full disk is repeated to a few replicas at a time.
+ * Passes reports about a shared disk to the host, and to the replicas that need them. All replicas are notified when
+ * the state of the disk changes. Reports that recur cost nothing for each idle replica: the free space goes to a
+ * replica with its next sync, and a full disk is repeated to a few replicas at a time.
  *
  * <p>Thread-safe. Its monitor is not held while a listener runs.
  */
@@ -23,7 +23,7 @@ final class SharedReports implements DiskListener {
     private final SharedLog.Context host;
     private final DeferredCallbacks callbacks;
 
-    /** The recovered replicas, in the order in which they are reminded. */
+    /** The recovered replicas, in the order in which they receive repeated disk-full reports. */
     private final Set<SharedView> views = new LinkedHashSet<>();
 
     private boolean isFull;
@@ -95,7 +95,10 @@ final class SharedReports implements DiskListener {
         tell(views, DiskListener::hasRoom);
     }
 
-    /** Reports arrive as callbacks, so the added ones run next. */
+    /**
+     * Queues a report for the host and the receivers. The caller is itself a deferred callback, so the queue is already
+     * being run.
+     */
     private void tell(Collection<SharedView> receivers, Consumer<DiskListener> report) {
         callbacks.add(() -> report.accept(host.listener()));
         receivers.forEach(view -> callbacks.add(() -> report.accept(view.listener())));

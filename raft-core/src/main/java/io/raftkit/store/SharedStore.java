@@ -25,12 +25,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicas of a {@link SharedDisk} as log stores: all of a {@link SharedLog} but its recovery. One task on the disk
- * loop commits a batch, then does a part of the disk's background work.
+ * Exposes the replicas of a {@link SharedDisk} as log stores, and implements everything in {@link SharedLog} except
+ * recovery. One task on the disk loop commits a batch, then does a part of the disk's background work.
  *
  * <p>The disk lock is held while the disk changes, because replicas are created, removed and closed on any thread. It
- * is fair, so that these calls do not starve beside a busy disk loop. They hold it while their I/O runs {@link
- * Uninterrupted}. The monitor of {@code views} is taken after it, and is never held during I/O.
+ * is fair, so that these calls do not starve beside a busy disk loop. They hold it while their I/O runs
+ * {@link Uninterrupted}. The monitor of {@code views} is taken after it, and is never held during I/O.
  */
 public final class SharedStore implements RiskSource {
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -74,7 +74,10 @@ public final class SharedStore implements RiskSource {
         }
     }
 
-    /** All replicas see the damage of the shared files, and the one that was opened first reads them. */
+    /**
+     * Returns a replica's verifier. All replicas report corruption of the shared files, but only the replica that was
+     * opened first scans them.
+     */
     Verifier verifierOf(SharedView view) {
         return new Verifier() {
             @Override
@@ -172,7 +175,10 @@ public final class SharedStore implements RiskSource {
         }
     }
 
-    /** Makes a change while the caller waits. {@code checked} refuses it, or returns it. */
+    /**
+     * Changes the disk synchronously. {@code checked} validates the request under the lock, and returns the step to
+     * run.
+     */
     private void change(String verb, GroupId group, Supplier<Step> checked) {
         lock.lock();
         try {

@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets threads share a durable change. While one thread makes a change, the others collect their items; then one of
- * them makes the next change for all. A single caller waits for no other. Thread-safe.
+ * Group commit for blocking callers. While one thread makes a change, the others collect their items; then one of them
+ * makes the next change for all. A single caller waits for no other. Thread-safe.
  */
 public final class SharedSync<T> {
     /** Makes items durable. */
@@ -55,7 +55,7 @@ public final class SharedSync<T> {
         lock.lock();
         try {
             if (Thread.currentThread().equals(changing)) {
-                return false; // a callback of the change
+                return false; // a reentrant call, which must not wait for itself
             }
             batch = next;
             batch.items.add(item);

@@ -19,7 +19,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** An open replica of a {@link SharedStore}: a queue and an overlay of its own, and no task. */
+/**
+ * An open replica of a {@link SharedStore}: it has its own write queue and overlay, but shares the store's disk task.
+ */
 final class SharedView implements LogStore, RiskSource, Verifiable {
     final GroupId group;
     final WriteQueue queue;

@@ -98,7 +98,7 @@ final class WriteBatch {
         }
     }
 
-    /** The applied writes are durable: leaves it to {@code callbacks} to complete them, and to report the sync once. */
+    /** Queues the completion of the applied writes, which are now durable, and one report of the sync time. */
     void complete(DeferredCallbacks callbacks, DiskListener listener, long syncNanos) {
         if (applied > 0) {
             writes.get(0).reportSync(listener, syncNanos);

@@ -72,7 +72,7 @@ public final class WriteQueue {
         lastNumber++;
         writes.add(write);
         if (write.isReset()) {
-            compaction = null; // the entries up to it are gone
+            compaction = null; // the reset has removed those entries
         }
         return write;
     }

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps messages from a transport that may be older than they are. Unless the transport {@linkplain
- * Transport#knowsMessage knows} a message that 0.1.0 did not have, the message is encoded and packed into a {@link
- * ProposalResponse}, and the receiver unpacks it.
+ * Tunnels newer message types through a transport that was written before they existed. Unless the transport
+ * {@linkplain Transport#knowsMessage knows} a message that 0.1.0 did not have, the message is encoded and packed into a
+ * {@link ProposalResponse}, and the receiver unpacks it.
  *
  * <p>A receiver before 0.4.0 finds no request for that response, and drops it. The lists below never grow, so a new
  * kind of message or outcome is packed without a change here.
@@ -97,7 +97,10 @@ public final class CompatibleTransport implements Transport, RiskSource {
     private final Transport transport;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** Whether the transport has delivered a host's message unpacked. The sender may be unable to unpack any. */
+    /**
+     * Whether the transport has delivered a host message without packing. If so, the host messages of 0.3.0 are sent
+     * unpacked too, because the peer may be too old to unpack them.
+     */
     private volatile boolean knowsHosts;
 
     public CompatibleTransport(Transport transport) {
@@ -121,14 +124,16 @@ public final class CompatibleTransport implements Transport, RiskSource {
                 || (knowsHosts && FIRST_KINDS_OF_HOSTS.contains(message.getClass()));
     }
 
-    /** The request's origin is the receiver, because a node passes the response to any other origin on. */
+    /**
+     * Packs a message. Sets the receiver as the request's origin, because a node forwards responses for other origins.
+     */
     private static Envelope pack(NodeId to, Envelope envelope) {
         Bytes content = MessageCodec.encode(envelope).toBytes();
         Message packed = new ProposalResponse(new RequestId(to, PACKED), Outcome.UNKNOWN, 0, content, null);
         return new Envelope(envelope.group(), envelope.cluster(), packed);
     }
 
-    /** Empty if the content is damaged, or a message of a later version. */
+    /** Empty if the content is corrupt, or a message of a later version. */
     private Optional<Message> unpack(NodeId from, Bytes content) {
         try {
             return MessageCodec.decode(content, unknownBytes -> {}).map(Envelope::message);

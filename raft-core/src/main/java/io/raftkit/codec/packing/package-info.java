@@ -1,4 +1,4 @@
-/** Internal: packs messages for transports that are older than they are. */
+/** Internal: tunnels newer message types through transports that do not know them. */
 @NullMarked
 package io.raftkit.codec.packing;
 
