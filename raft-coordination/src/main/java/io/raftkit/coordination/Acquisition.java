@@ -4,7 +4,7 @@ import io.raftkit.spi.RequestFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The future of a request for a permit, through all sessions in which it is sent. */
+/** The future of a permit request. It outlives a session: if the session expires, the request is resent in the next. */
 final class Acquisition extends RequestFuture<Held> {
     private final PermitRequest wanted;
 
@@ -21,7 +21,7 @@ final class Acquisition extends RequestFuture<Held> {
         return wanted;
     }
 
-    /** Notes that the cluster has queued the request, and how to end that. */
+    /** Records that the cluster has queued the request. {@code leave} removes the request from that queue. */
     void queued(Runnable leave) {
         synchronized (this) {
             leaveQueue = leave;

@@ -91,7 +91,7 @@ public final class Candidacy implements AutoCloseable {
             leadership.belongsToTask();
             leadership.onLoss(thread::interrupt);
         }
-        LOG.info("leads {} with token {}", name, leadership.token());
+        LOG.info("this process leads {} with token {}", name, leadership.token());
         try {
             task.run(leadership);
         } catch (InterruptedException e) {
@@ -104,7 +104,7 @@ public final class Candidacy implements AutoCloseable {
             }
             leadership.onLoss(() -> {});
             Thread.interrupted(); // clears an interrupt that was meant for the task
-            LOG.info("no longer leads {}", name);
+            LOG.info("this process no longer leads {}", name);
         }
     }
 
@@ -120,7 +120,7 @@ public final class Candidacy implements AutoCloseable {
     /**
      * Stops campaigning, without waiting for the task. The task sees that as a loss: {@code isSurelyMine()} becomes
      * false, {@code lost()} completes, and its thread is interrupted. The leadership is released when the task has
-     * ended. {@link Held#isStoppedCleanly} tells this from a real loss.
+     * ended. {@link Held#isStoppedCleanly} distinguishes this from a real loss.
      */
     @Override
     public synchronized void close() {
@@ -133,7 +133,7 @@ public final class Candidacy implements AutoCloseable {
         }
     }
 
-    /** Waits for the tasks to end, except for one that is the caller, and for all together no longer than this. */
+    /** Waits up to {@code most} in total for the candidacies' tasks to end. Skips a task that is itself the caller. */
     static void awaitAll(Collection<Candidacy> all, Duration most) {
         CompletableFuture<?>[] ends = all.stream()
                 .filter(each -> !Thread.currentThread().equals(each.thread))

@@ -34,12 +34,12 @@ final class Connection {
 
     private static final Duration CALLBACK_CHECK = Duration.ofMillis(10);
 
-    /** The reason for a loss names the clocks if they differ by more than this. */
+    /** A lock loss is attributed to a clock jump if the wall clock and the monotonic clock differ by more than this. */
     private static final long NOTABLE_DIFFERENCE_MILLIS = 500;
 
     private static final String REVOKED = "it was revoked";
 
-    /** A command without effect, because requests count from 1. */
+    /** A no-op command that renews the session: it releases request 0, and request numbers start at 1. */
     private static final Bytes NOTHING = Messages.release(0);
 
     /** A request for a permit, until it is released. */
@@ -73,7 +73,10 @@ final class Connection {
             return held;
         }
 
-        /** Ignores a later grant, if the request was sent and still waits. Returns whether that is so. */
+        /**
+         * Withdraws a request that was sent and is still waiting, so that a later grant is ignored. Returns whether the
+         * request was withdrawn.
+         */
         synchronized boolean withdraw() {
             boolean waits =
                     isSent && held == null && !isWithdrawn && answer.wanted().waits();
@@ -103,10 +106,13 @@ final class Connection {
 
     private boolean isWatching;
 
-    /** When the session was last found to be sure. */
+    /** When the session was last known to be valid. */
     private volatile ClockReading watchedAt;
 
-    /** Whether the session has ended, as far as this process knows. It becomes true before a request fails for that. */
+    /**
+     * Whether the session has ended, as far as this process knows. Set before the expiry is reported to a request, so
+     * that a retry uses a new session.
+     */
     private volatile boolean isEnded;
 
     private Connection(RaftAccess access, Session session, Duration sessionTimeout) {
@@ -145,7 +151,7 @@ final class Connection {
         return link.isOwnThread();
     }
 
-    /** A copy for the application, which may complete it. */
+    /** Returns a copy of a shared future, so that the application cannot complete or cancel the original. */
     CompletableFuture<Void> forCaller(CompletableFuture<Void> shared) {
         CompletableFuture<Void> copy = new RequestFuture<>(link::isOwnThread);
         var unused = shared.whenComplete((done, failure) -> {
@@ -262,12 +268,13 @@ final class Connection {
     }
 
     private static TimeoutException heldByOthers() {
-        return new TimeoutException("others hold it");
+        return new TimeoutException("the lock is held by others");
     }
 
     /**
-     * Lets the cluster decide between the grant and the timeout. Otherwise, callers whose timeout is near the round
-     * trip pass a lock among requests that they have given up. Below feature level 3, the request is released instead.
+     * Lets the cluster decide between the grant and the timeout. If the client decided, callers whose timeout is close
+     * to the round-trip time would keep being granted the lock just after giving up, and none would get to use it.
+     * Below feature level 3, the request is released instead.
      */
     private void leaveQueue(Claim claim) {
         var unused = insist(Messages.leaveQueue(claim.request))
@@ -322,7 +329,10 @@ final class Connection {
         }
     }
 
-    /** Any answer proves that the session is open and keeps its permits. If it has ended, the failure says why. */
+    /**
+     * Renews the session before delivering a grant. Any answer proves that the session still holds its permits. If the
+     * session has ended, the request fails with the reason.
+     */
     private void renewFor(Claim claim, long token) {
         var unused = insist(NOTHING).whenComplete((done, failure) -> {
             if (failure == null) {
@@ -340,7 +350,10 @@ final class Connection {
         }
     }
 
-    /** Reports the permit as lost. Its release confirms that. This may precede the news of the grant. */
+    /**
+     * Reports a revoked permit as lost; releasing it acknowledges the revocation. May be called before the grant
+     * arrives.
+     */
     void revoked(long request, long token) {
         Claim claim = claims.get(request);
         if (claim != null) {
@@ -374,7 +387,7 @@ final class Connection {
         });
     }
 
-    /** Like {@link #release}, as soon as the holder is no longer busy with the news of the loss. */
+    /** Like {@link #release}, but first waits up to {@code timeout} for the holder's loss callbacks to finish. */
     CompletableFuture<Void> releaseAfter(BooleanSupplier isBusy, long request, Duration timeout) {
         CompletableFuture<Void> idle = new CompletableFuture<>();
         awaitIdle(isBusy, timeout.dividedBy(CALLBACK_CHECK), idle);
@@ -436,7 +449,7 @@ final class Connection {
         isEnded = true;
         grants.close();
         held().forEach(held -> held.lose(doubt()));
-        claims.values().forEach(claim -> renewFor(claim, PermitTable.NONE)); // fails
+        claims.values().forEach(claim -> renewFor(claim, PermitTable.NONE)); // fails each waiting request
     }
 
     /**

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes requests to the present {@link Connection} in their order, and opens a new one when its session has ended.
  *
- * <p>Requests are queued here while there is no session. Those that wait without a limit also are while the session is
- * out of touch with the cluster: a session cannot take a command back, but a request that is given up here leaves
- * nothing behind.
+ * <p>Requests are queued here while there is no session. Requests without a time limit are also queued while the
+ * session is out of contact with the cluster. A session cannot withdraw a sent command, whereas a request that is
+ * cancelled in this queue is simply dropped.
  */
 final class Connections {
     /** The heap that a queued request takes besides its command. */
@@ -49,7 +49,7 @@ final class Connections {
     /** Whether a session is being opened or renewed for the queue. */
     private boolean isConnecting;
 
-    /** Whether a thread works off the queue. Later requests must not overtake the one that it sends. */
+    /** Whether a thread is draining the queue. New requests must not overtake the request that it is sending. */
     private boolean isAdvancing;
 
     Connections(RaftAccess access, Duration sessionTimeout) {
@@ -57,7 +57,7 @@ final class Connections {
         this.sessionTimeout = sessionTimeout;
     }
 
-    /** Whether the cluster may answer later. The failed attempt to reach it took time, so a retry is no busy loop. */
+    /** Whether the cluster may answer later. The failed attempt to reach it took time, so a retry does not spin. */
     static boolean isTemporary(Throwable failure) {
         return failure instanceof RaftException e
                 && e.retry() != RaftException.Retry.NEVER

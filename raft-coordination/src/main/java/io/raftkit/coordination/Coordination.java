@@ -77,7 +77,10 @@ public final class Coordination implements AutoCloseable {
     private final ReentrantFencedLock.Holds holds = new ReentrantFencedLock.Holds();
     private final Set<Candidacy> candidacies = ConcurrentHashMap.newKeySet();
 
-    /** The unanswered releases of leases. The end of the session would drop them, and frees no lease. */
+    /**
+     * Pending lease releases, which {@code close} waits for. Ending the session would drop them and leave the leases
+     * held.
+     */
     private final Map<Object, CompletableFuture<Bytes>> leaseReleases = new ConcurrentHashMap<>();
 
     /** The subscriptions of map listeners. */
@@ -138,15 +141,15 @@ public final class Coordination implements AutoCloseable {
     /**
      * Like {@link #start(RaftServerBuilder)}, with further state machines or another session timeout.
      *
-     * @param machine {@link #stateMachine()}, or {@link StateMachines} of which that is the first
+     * @param machine {@link #stateMachine()}, or {@link StateMachines} with that state machine first
      * @param sessionTimeout see {@link #on(RaftAccess, Duration)}
      */
     public static Coordination start(RaftServerBuilder server, StateMachine machine, Duration sessionTimeout) {
         checkSessionTimeout(sessionTimeout);
         RaftServer running = server.stateMachine(machine).start();
         Coordination started = new Coordination(running.node(), sessionTimeout, running);
-        started.connect(); // beside members of feature level 1, the first session needs them all
-        started.leaseWatch.start(); // keeps what it measures through a restart of the servers
+        started.connect(); // early: with members at feature level 1, the first session needs all of them up
+        started.leaseWatch.start(); // replicates elapsed lease times, so that they survive restarts
         return started;
     }
 
@@ -163,7 +166,10 @@ public final class Coordination implements AutoCloseable {
         return server;
     }
 
-    /** The live threads that have asked for a lease and not released it. After {@link #close}, they no longer can. */
+    /**
+     * The live threads that have asked for a lease and not released it. After {@link #close}, they can no longer
+     * release it.
+     */
     public Set<Thread> leaseHolders() {
         return holders.alive();
     }
@@ -223,8 +229,9 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Locks that last for a time, and not for a session. Needs feature level 2. From the first call on, this process
-     * measures the time of all leases, so call it when the process starts.
+     * Locks that are held for a fixed duration, independently of any session. Needs feature level 2. From the first
+     * call on, this process tracks the elapsed time of all leases, which is needed to expire them, so call it when the
+     * process starts.
      */
     public Leases leases() {
         leaseWatch.start();
@@ -288,7 +295,7 @@ public final class Coordination implements AutoCloseable {
         connections.submit(new Connections.Request(new CompletableFuture<>(), 0, false, open -> {}));
     }
 
-    /** A future for the application. */
+    /** Creates a future for the application, which refuses to block a callback thread. */
     <T> CompletableFuture<T> newAnswer() {
         return new RequestFuture<>(this::isOwnThread);
     }
@@ -319,7 +326,10 @@ public final class Coordination implements AutoCloseable {
         return answer;
     }
 
-    /** Passes the result of a query on, or fails {@code answer}. Gives up when that completes. */
+    /**
+     * Runs a query and passes its result to {@code result}, or fails {@code answer}. Stops retrying once {@code answer}
+     * is complete.
+     */
     void query(Bytes query, CompletableFuture<?> answer, Consumer<Bytes> result) {
         SessionLink link = access.sessions();
         query(query, link.nanoTime() + link.requestTimeout().toNanos(), answer, result);
@@ -430,7 +440,7 @@ public final class Coordination implements AutoCloseable {
         if (isOwnThread()) {
             return;
         }
-        boolean isInterrupted = Thread.interrupted(); // deferred: leader tasks may still run
+        boolean isInterrupted = Thread.interrupted(); // restored after waiting for the leader tasks
         Candidacy.awaitAll(candidacies, sessionTimeout);
         if (isInterrupted) {
             Thread.currentThread().interrupt();
@@ -451,7 +461,7 @@ public final class Coordination implements AutoCloseable {
             closeWithoutWaiting();
             return;
         }
-        boolean isInterrupted = Thread.interrupted(); // deferred: the locks are still to be released
+        boolean isInterrupted = Thread.interrupted(); // restored after releasing the locks
         try {
             closeAsync().get(RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

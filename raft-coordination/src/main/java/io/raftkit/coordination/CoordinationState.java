@@ -35,10 +35,13 @@ final class CoordinationState implements StateMachine {
     private LeaseTable leases;
     private boolean isRevised;
 
-    /** Whether this server has seen a timer expire values since all members have timers. Not part of the state. */
+    /**
+     * Whether this server has applied a timer's expiry command at feature level 3 or later, which proves that timers
+     * work. Not replicated.
+     */
     private boolean hasSeenTimer;
 
-    /** A state that measures no leases itself. */
+    /** Creates a state whose local clock never advances, so that only clients measure the elapsed time of leases. */
     CoordinationState() {
         this(() -> 0);
     }

@@ -18,7 +18,7 @@ public final class Counter {
         this.name = name;
     }
 
-    /** The present value. */
+    /** The current value. */
     public long get() {
         return coordination.await("get()", this::getAsync);
     }

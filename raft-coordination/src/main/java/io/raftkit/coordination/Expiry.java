@@ -7,7 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes expired map entries where the leader's timer ({@link Maps#nextTimer}) may not have, at most once a second:
+ * Removes expired map entries, at most once a second, as a fallback for the leader's timer ({@link Maps#nextTimer}). It
+ * runs:
  *
  * <ul>
  *   <li>before a read returns an entry with a lifetime, because after an outage the read may precede the timer;
@@ -21,7 +22,7 @@ final class Expiry {
     /** A client that was refused tries again after this time, because its token may change. */
     private static final Duration AFTER_REFUSAL = Duration.ofMinutes(1);
 
-    /** Lets the leader's timer come first. */
+    /** An extra delay, so that the leader's timer normally removes the entry first. */
     private static final Duration GRACE = Duration.ofMillis(500);
 
     private final Coordination coordination;
@@ -29,7 +30,7 @@ final class Expiry {
 
     private volatile boolean hasTimers;
 
-    // Both by the monotonic clock.
+    // When the last removal was sent, and when the next is due. Both use the monotonic clock.
     private @Nullable Long doneAt;
     private @Nullable Long dueAt;
 
@@ -38,7 +39,7 @@ final class Expiry {
         this.link = link;
     }
 
-    /** Whether the entries that had expired a moment ago are removed, as far as this process can see to that. */
+    /** Whether this process has recently removed expired entries, or was recently refused because it may only read. */
     synchronized boolean isUpToDate() {
         Duration valid = link.isReadOnly() ? AFTER_REFUSAL : PRECISION;
         return doneAt != null && link.nanoTime() - doneAt < valid.toNanos();
@@ -92,7 +93,7 @@ final class Expiry {
     private void due(Long at) {
         synchronized (this) {
             if (!at.equals(dueAt)) {
-                return; // an earlier one has been due since
+                return; // this timer was replaced
             }
             dueAt = null;
         }

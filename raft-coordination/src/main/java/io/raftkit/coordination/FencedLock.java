@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
  * }</pre>
  *
  * <p>Waiters get the lock in the order of their requests. It belongs to the {@link Held}, not to a thread, and is not
- * reentrant: a process that acquires it twice waits for itself. {@link #asLock} gives a view that is.
+ * reentrant: a process that acquires it twice waits for itself. {@link #asLock} gives a reentrant view.
  *
  * <p>{@code acquire} waits as long as the cluster cannot be reached. If this process loses its session meanwhile, or
  * cannot read the state for longer than the session timeout, it goes to the end of the queue.
@@ -68,9 +68,10 @@ public final class FencedLock {
     }
 
     /**
-     * Acquires the lock, waiting up to {@code timeout} for other holders. The cluster decides whether it was in time, so
-     * the shortest timeout gets a free lock. Waiting for that answer adds up to a second, unless this process knows
-     * that it reaches no leader. With zero or less, it asks once and waits for the answer, like {@link #tryAcquire}.
+     * Acquires the lock, waiting up to {@code timeout} for other holders. The cluster decides whether the grant or the
+     * timeout came first, so even a very short timeout acquires a free lock. Waiting for that answer adds up to a
+     * second, unless this process knows that it reaches no leader. With zero or less, it asks once and waits for the
+     * answer, like {@link #tryAcquire}.
      *
      * @throws TimeoutException if the lock was not acquired in time; the request then leaves the queue
      */
@@ -115,7 +116,7 @@ public final class FencedLock {
             try {
                 return answer.get(Math.min(left, LEADER_CHECK_NANOS), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                left = Math.min(left - LEADER_CHECK_NANOS, deadline - link.nanoTime()); // a virtual clock may stand
+                left = Math.min(left - LEADER_CHECK_NANOS, deadline - link.nanoTime()); // also ends in virtual time
             }
         }
         return answer.get(0, TimeUnit.NANOSECONDS);

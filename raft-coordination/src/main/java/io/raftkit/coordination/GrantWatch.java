@@ -22,18 +22,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a session of its grants and revocations, and notices if they no longer arrive.
+ * Delivers lock grants and revocations to a session, and detects when they stop arriving.
  *
- * <p>An open session does not prove that they do. A node with a full disk or a hung state machine still forwards
- * renewals to the leader, but applies nothing, and so has no events. So a session with claims also reads them three
- * times per timeout. If all reads of a whole timeout fail, it is <em>deaf</em> until one succeeds: it gives up its
- * claims, and its requests for permits wait here instead of in the cluster's queues.
+ * <p>An open session does not prove that events arrive. A node with a full disk or a hung state machine still forwards
+ * renewals to the leader, but applies nothing, and so has no events. So a session that holds or awaits permits also
+ * polls its grants three times per session timeout. If all reads of a whole timeout fail, the session is <em>deaf</em>
+ * until a read succeeds: it gives up its claims, and its requests for permits wait here instead of in the cluster's
+ * queues.
  */
 final class GrantWatch {
     private static final Logger LOG = LoggerFactory.getLogger(GrantWatch.class);
     private static final int READS_PER_TIMEOUT = 3;
 
-    /** The first and the last of so many reads are a timeout apart, so a shorter outage cannot fail them all. */
+    /**
+     * Consecutive unanswered reads after which the session gives up its permits. They span a full session timeout, so a
+     * shorter outage cannot fail them all.
+     */
     private static final int MAX_UNANSWERED = READS_PER_TIMEOUT + 1;
 
     private static final Duration INTERVAL_WHILE_DEAF = Duration.ofSeconds(1);
@@ -104,7 +108,8 @@ final class GrantWatch {
         boolean givesUp;
         synchronized (this) {
             isScheduled = false;
-            // A caller that polls with a short timeout has no claim at most moments, so a failed read is followed up.
+            // Keep reading after a failed read even without claims: a caller that retries with short timeouts rarely
+            // has a claim when this check runs.
             if (isClosed || (!isDeaf && unanswered == 0 && !connection.hasClaims())) {
                 return;
             }
@@ -154,7 +159,10 @@ final class GrantWatch {
         sendDeferred();
     }
 
-    /** A server that is only busy still has events. A session that reaches no leader is not renewed either. */
+    /**
+     * Resets the count of unanswered reads in two harmless cases: the server is overloaded but still delivers events,
+     * or no leader is reachable and the session is not being renewed either.
+     */
     private synchronized void failed(Throwable cause, boolean isSessionSure) {
         boolean isBusy = cause instanceof OverloadedException && events.failures() == knownFailures;
         knownFailures = events.failures();
@@ -163,7 +171,7 @@ final class GrantWatch {
         }
     }
 
-    /** Sends a request as soon as the session is not deaf. One that does not wait fails after the usual time-out. */
+    /** Sends a request once the session can read grants. A non-waiting request fails after the request timeout. */
     void whenHearing(Acquisition request, Runnable send) {
         boolean isDeferred;
         boolean isTooMany;
@@ -207,13 +215,13 @@ final class GrantWatch {
         }
     }
 
-    /** New requests are deferred until the last one is sent, so that they do not overtake it. */
+    /** Removes the next deferred request. Keeps deferring new requests until all are sent, to preserve their order. */
     private synchronized @Nullable Runnable nextDeferred() {
         isDeaf = !deferred.isEmpty();
         return isDeaf ? deferred.remove(deferred.keySet().iterator().next()) : null;
     }
 
-    /** The session has ended. It refuses the deferred requests, which then go to the next one. */
+    /** Stops watching an ended session. Deferred requests are sent, fail, and are then retried in the next session. */
     void close() {
         synchronized (this) {
             isClosed = true;

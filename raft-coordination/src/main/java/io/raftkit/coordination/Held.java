@@ -21,13 +21,18 @@ import org.slf4j.LoggerFactory;
 public final class Held implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Held.class);
 
-    /** A future stays in memory until it completes, so a holder that polls {@link #lost} must not get ever more. */
+    /**
+     * Limits the futures created by {@link #lost}. Each stays in memory until it completes, so polling would leak them.
+     */
     private static final int MAX_OWN_FUTURES = 1_000;
 
     /** How long the callbacks of {@link #lost} may delay a release that does not wait for {@link #close}. */
     private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Some holders never close a lost lock, and a session timeout may be an hour. */
+    /**
+     * The longest wait for a holder to close a revoked lock. Some holders never close a lost lock, and a session
+     * timeout may be an hour.
+     */
     private static final Duration MAX_STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Connection connection;
@@ -77,12 +82,12 @@ public final class Held implements AutoCloseable {
     /**
      * Completes when the lock is lost, or taken away by closing its {@link Candidacy} or {@link Coordination}; not when
      * you close this object. Callbacks run on a thread of their own, and may block. After a revocation, {@link #close}
-     * releases the lock when they have returned. Otherwise this process waits a second for them. {@link
-     * #isStoppedCleanly} tells a loss from closing.
+     * releases the lock when they have returned. Otherwise this process waits a second for them.
+     * {@link #isStoppedCleanly} distinguishes a shutdown from a real loss.
      *
      * <p>Each call returns a new future: cancel it to remove its callbacks. While 1,000 are incomplete, further calls
-     * share one that cannot be cancelled, so poll {@link #isSurelyMine} instead. {@code orTimeout} and {@code
-     * completeOnTimeout} return a new future.
+     * share one that cannot be cancelled, so poll {@link #isSurelyMine} instead. {@code orTimeout} and
+     * {@code completeOnTimeout} return a new future.
      */
     public synchronized CompletableFuture<Void> lost() {
         if (isLost) {

@@ -33,8 +33,8 @@ public final class Leadership {
     }
 
     /**
-     * Hears when this process gains and loses the leadership. The two calls alternate, on the thread of the candidacy,
-     * and may block.
+     * Is notified when this process gains and loses the leadership. The two calls alternate, on the thread of the
+     * candidacy, and may block.
      */
     public interface Listener {
         /**
@@ -46,9 +46,9 @@ public final class Leadership {
         default void gained(long token) {}
 
         /**
-         * This process no longer leads. After a revocation, or if the candidacy was closed, the next leader begins
-         * when this method has returned. If the session has ended, or a revocation is longer ago than the session
-         * timeout, another process may lead already.
+         * This process no longer leads. After a revocation, or if the candidacy was closed, the next leader begins when
+         * this method has returned. If the session has ended, or more than the session timeout has passed since the
+         * revocation, another process may lead already.
          */
         default void lost() {}
     }

@@ -16,13 +16,13 @@ import java.util.concurrent.TimeUnit;
 
 /** A lock that this process holds until it is released, or its maximum time is over. See {@link Leases}. */
 public final class Lease implements AutoCloseable {
-    /** How late the answer to a request may always be. */
+    /** The response delay that is always tolerated when acquiring a lease. */
     private static final Duration SLACK = Duration.ofSeconds(1);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
     private static final int MAX_ATTEMPTS = 3;
 
-    /** The times that the holder has asked for. */
+    /** The maximum and minimum lease durations that the holder has requested. */
     record Times(Duration atMost, Duration atLeast) {
         Times {
             if (atLeast.isNegative()
@@ -33,7 +33,10 @@ public final class Lease implements AutoCloseable {
             }
         }
 
-        /** The time in the cluster. It begins before the holder has the answer, from which the minimum counts. */
+        /**
+         * The duration to request from the cluster. Includes slack, because the cluster counts from the grant, whereas
+         * the minimum duration counts from when the holder receives the answer.
+         */
         Duration inCluster() {
             return atLeast.isZero() ? atMost : longer(atMost, atLeast.plus(SLACK));
         }
@@ -59,7 +62,7 @@ public final class Lease implements AutoCloseable {
     private Times times;
     private boolean isReleased;
 
-    /** When the times began, by the monotonic clock. */
+    /** When the lease was granted or last extended, by the monotonic clock. */
     private long began;
 
     Lease(Coordination coordination, LeaseWatch watch, String name, Times times) {
@@ -87,7 +90,9 @@ public final class Lease implements AutoCloseable {
         return answer;
     }
 
-    /** A further attempt lets the time of the lease begin anew, if an earlier one has got it. */
+    /**
+     * Makes one attempt to acquire the lease. If an earlier attempt was granted, this attempt restarts the duration.
+     */
     private void acquire(CompletableFuture<Optional<Lease>> answer, int attempt) {
         if (attempt > 1 && answer.isDone()) {
             giveBack();
@@ -96,7 +101,8 @@ public final class Lease implements AutoCloseable {
         ClockReading sent = link.clocks();
         Times wanted = times();
         CompletableFuture<Long> request = take(wanted, false);
-        // A caller that gives up may close the coordination next, so the release cannot wait for the grant.
+        // If the caller gives up, cancel and release at once instead of waiting for the grant, because the caller may
+        // close the coordination next.
         var unusedHook = answer.whenComplete((done, failure) -> request.cancel(false));
         var unused = request.whenComplete((granted, failure) -> {
             Throwable cause = failure == null ? null : Failures.cause(failure);
@@ -120,7 +126,10 @@ public final class Lease implements AutoCloseable {
         });
     }
 
-    /** A job does not miss its turn only because this process has heard of the last one late. */
+    /**
+     * Handles a refusal. Retries if the previous lease has expired in log time and its measured time is nearly over, so
+     * that a job does not skip a run just because this process learned of that lease late.
+     */
     private void refused(CompletableFuture<Optional<Lease>> answer, int attempt, long refusal) {
         if (refusal == LeaseTable.UNMEASURED && attempt < MAX_ATTEMPTS) {
             var unused = watch.left(name, SLACK).thenAccept(left -> retryIfSoon(answer, attempt, left));
@@ -186,7 +195,8 @@ public final class Lease implements AutoCloseable {
      * Replaces both times by new ones that count from now. The token stays the same.
      *
      * @return false if the lease was released or revoked, or its maximum time is over
-     * @throws io.raftkit.error.RaftException if there is no leader for ten seconds; either times may then be in force
+     * @throws io.raftkit.error.RaftException if there is no leader for ten seconds; either the old or the new durations
+     *     may then apply
      */
     public boolean extend(Duration atMost, Duration atLeast) {
         return coordination.await("extend()", () -> extendAsync(atMost, atLeast));
@@ -234,7 +244,7 @@ public final class Lease implements AutoCloseable {
         var unused = release();
     }
 
-    /** Releases a lease that the application has not got, without its minimum time. */
+    /** Releases a lease that was never handed to the application, ignoring its minimum duration. */
     private void giveBack() {
         var unused = release(link.nanoTime());
     }

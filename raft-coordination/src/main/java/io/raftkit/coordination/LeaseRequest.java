@@ -5,11 +5,11 @@ import java.io.DataInputStream;
 import java.io.IOException;
 
 /**
- * The command that takes a lease, or lets its time begin anew if the holder has it already.
+ * The command that takes a lease, or restarts its duration if the holder has it already.
  *
  * @param holder a random number that stands for this use of the lease, in any session
  * @param isExtension whether it fails unless the holder has the lease
- * @param measured the revision of the lease whose whole time this process has measured; 0 if there is none
+ * @param measured the revision of the previous lease, if this process has seen its full duration elapse; otherwise 0
  */
 record LeaseRequest(String name, long holder, long millis, boolean isExtension, long measured, String process) {
     Bytes encode() {

@@ -24,41 +24,46 @@ import org.jspecify.annotations.Nullable;
 /**
  * All leases: locks that last for a time, and belong to no session.
  *
- * <p>The time of the log alone cannot end a lease. It jumps ahead with a new leader whose clock is ahead, and may run
- * at twice the normal speed (ADR 0021). So a lease ends when its time is over in the log, and a process has also
- * measured that time on its monotonic clock: see {@link LeaseWatch}. If no process does, it ends by the <em>steady
- * time</em>: the time of the log without its steps between terms, of which it needs twice as much, and a margin.
+ * <p>Log time (the timestamps of entries) alone cannot safely expire a lease. It jumps ahead with a new leader whose
+ * clock is ahead, and may run at twice the normal speed (ADR 0021). So a lease expires only when its duration has
+ * passed both in log time and on the monotonic clock of some process: see {@link LeaseWatch}. As a fallback, a lease
+ * expires after twice its duration plus a margin in <em>steady time</em>, which is log time without the jumps between
+ * terms.
  *
- * <p>Each replica also measures, for processes that are too short-lived for it. That is not replicated state: only
- * {@link #measuredHere} shows it, and it takes effect through the request of the process that has asked.
+ * <p>Each replica also measures elapsed lease time, on behalf of processes that are too short-lived to do so. This
+ * measurement is not replicated state: only {@link #measuredHere} shows it, and it takes effect through the request of
+ * the process that has asked.
  *
  * <p>The holder of a revoked lease is not told. So the lease ends early only when there is no sign that its job still
  * runs: the holder has released it, or the session of its latest request has ended.
  */
 final class LeaseTable {
-    /** The beginning of the name of each lease. */
+    /** The name prefix of all leases. */
     static final String KIND = "lease/";
 
-    /** The maximum number of leases. It limits the state, so no later version may change it. */
+    /** The maximum number of leases. Later releases must not change it, because it affects how commands are applied. */
     static final int MAX_LEASES = 100_000;
 
     /** The longest time of a lease: more than 30 years, and no overflow in nanoseconds. */
     static final long MAX_MILLIS = 1L << 40;
 
-    /** The answer to a request for a lease that is over in the log, but whose time was not measured yet. */
+    /** The refusal for a lease that has expired in log time, but whose expiry no monotonic clock has confirmed yet. */
     static final long UNMEASURED = -2;
 
     /** Covers the step that the time of the log takes when a leader's wall clock was behind, and is corrected. */
     private static final long MARGIN_MILLIS = 60_000;
 
-    /** The most characters in the answer to {@link Messages#QUERY_LEASES}. Processes learn of the others by trying. */
+    /**
+     * The most characters in the answer to {@link Messages#QUERY_LEASES}. A process learns of an omitted lease when it
+     * tries to acquire that lease.
+     */
     private static final int MAX_ANSWER_CHARS = 128 << 10;
 
     /**
      * The process that has or had a lease.
      *
      * @param id a random number that it has chosen for this use of the lease
-     * @param session that of its latest request; 0 when that has ended
+     * @param session the session of the holder's latest request; 0 once that session has ended
      */
     private record Holder(long id, long token, long since, String process, long session) {
         Holder in(long newSession) {
@@ -69,7 +74,8 @@ final class LeaseTable {
     /**
      * A lease.
      *
-     * @param left the time that was not measured yet; its revision changes with each extension and release
+     * @param left the duration that must still elapse on a monotonic clock; its revision changes with each extension
+     *     and release
      * @param until its end in the time of the log
      * @param dropAt its end in the steady time
      * @param localEnd its end on the monotonic clock of this replica, in nanoseconds
@@ -113,7 +119,7 @@ final class LeaseTable {
     private long lastRevision;
     private long steadyTime;
 
-    // Of the latest command.
+    // The term and timestamp of the latest command.
     private long term;
     private long timestamp;
 
@@ -164,7 +170,7 @@ final class LeaseTable {
             return answer(holder.token, set(context, wanted.name(), holder, State.HOLDS, wanted.millis()));
         }
         if (!wanted.isExtension()) {
-            remove(wanted.name()); // the application has not got it, and will not release it
+            remove(wanted.name()); // the application never received the lease, so it will not release it
         }
         return answer(PermitTable.NONE, own.left);
     }
@@ -251,8 +257,8 @@ final class LeaseTable {
     }
 
     /**
-     * Notes what a process has measured, so that it is not lost with that process. The result says for each lease
-     * whether there is still time to measure.
+     * Stores the remaining lease times that a process has measured, so that the measurements outlive the process. The
+     * result says for each lease whether any time remains.
      */
     Bytes measured(List<TimeLeft> reports) {
         List<Boolean> areRunning = new ArrayList<>();
@@ -324,7 +330,7 @@ final class LeaseTable {
                 .iterator();
     }
 
-    /** The present state, to be written later. */
+    /** The current state, to be written later. */
     Messages.Fields capture() {
         long[] numbers = {lastRevision, steadyTime, term, timestamp};
         PersistentMap<String, Entry> captured = entries;

@@ -12,11 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures the time of all leases on the monotonic clock of this process, from when it hears of each. That is after the
- * lease began, so no wall clock and no delay can make the result too short.
+ * Measures the elapsed time of all leases on this process's monotonic clock. Each measurement starts when the process
+ * learns of the lease, which is after the grant, so neither wall clocks nor delays can expire a lease early.
  *
- * <p>A request for a lease carries the result. Every few seconds it also goes into the replicated state, which removes
- * the leases that are over, and lets a process that starts later continue from there.
+ * <p>A request for a lease carries the measurement. Every few seconds the measurement also goes into the replicated
+ * state, which removes the leases that are over, and lets a process that starts later continue from there.
  */
 final class LeaseWatch {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(5);
@@ -61,7 +61,7 @@ final class LeaseWatch {
         news.read(Consistency.LINEARIZABLE);
     }
 
-    /** Takes any number of encoded {@link TimeLeft}s. */
+    /** Updates the tracked leases from a sequence of encoded {@link TimeLeft} values. */
     synchronized void heard(Bytes encoded) {
         long now = link.nanoTime();
         for (TimeLeft news : TimeLeft.decodeAll(encoded)) {
@@ -86,8 +86,8 @@ final class LeaseWatch {
     }
 
     /**
-     * The time of this lease that is still to be measured. If it is above {@code negligible}, a server is asked what it
-     * has measured. The future does not fail: servers of earlier releases do not know that query.
+     * Returns the remaining time of a lease. If that exceeds {@code negligible}, asks a server for its own measurement.
+     * If the query fails, as it does with servers of earlier releases, returns the local value.
      */
     CompletableFuture<Duration> left(String name, Duration negligible) {
         Duration own = left(name);
@@ -131,7 +131,7 @@ final class LeaseWatch {
         });
     }
 
-    /** Leaves out the leases that have just begun: a job that runs often needs no reports. */
+    /** Selects the next leases to report. Skips recent grants, so that a frequently run job causes no reports. */
     private synchronized List<TimeLeft> nextBatch(String after) {
         long now = link.nanoTime();
         List<TimeLeft> batch = new ArrayList<>();
@@ -159,7 +159,9 @@ final class LeaseWatch {
         }
     }
 
-    /** A process that may only read cannot report, and gets no lease: it has no use for what it has measured. */
+    /**
+     * Ends a round of reports. A read-only process drops its measurements: it can neither report nor acquire leases.
+     */
     private synchronized void reported() {
         if (link.isReadOnly()) {
             leases.clear();

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Locks that last for a time, for a job that each instance schedules and only one should run.
+ * Locks with a fixed duration, for a job that each instance schedules and only one should run.
  *
  * <pre>{@code
  * Optional<Lease> turn = leases.tryAcquire("report", Duration.ofMinutes(10), Duration.ofSeconds(30));
@@ -35,8 +35,8 @@ public final class Leases {
      * Acquires a lease if it is free.
      *
      * @param name 1 to 1,000 characters
-     * @param atMost how long others are kept out if the lease is never released. If {@code atLeast} is not zero, they
-     *     are for a second more than that in any case
+     * @param atMost how long others are kept out if the lease is never released. If {@code atLeast} is not zero, the
+     *     effective value is at least {@code atLeast} plus one second
      * @param atLeast how long from now no process gets the lease, however early it is released; up to {@code atMost}
      * @throws io.raftkit.error.RaftException if there is no leader for ten seconds; the lease is then not acquired
      */

@@ -15,10 +15,10 @@ import java.util.PriorityQueue;
  * A part of the list of holders and waiters that fits into one message.
  *
  * @param next the lock with which the next page begins; empty if the list ends here
- * @param seen how many uses of that lock this page and earlier ones have
+ * @param seen how many holders and waiters of that lock have been listed so far
  */
 record ListPage(List<LockUse> uses, String next, int seen) {
-    /** From this size on, a page ends after the present lock, so that each lock is shown at one moment. */
+    /** The soft page limit. The page ends after the current lock, so that each lock's entries are consistent. */
     private static final int ENOUGH_CHARS = 32 << 10;
 
     /** A lock with more users than fit into this size continues on the next page. */

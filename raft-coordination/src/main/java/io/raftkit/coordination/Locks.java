@@ -91,7 +91,8 @@ public final class Locks {
      * @param lock as in {@link LockUse#lock}, for instance {@code lock/billing}
      * @param timeout how long to wait for the holders
      * @return the number of holders that have lost it; 0 if it was free
-     * @throws TimeoutException if a holder may still have it. The lock stays revoked, and passes on as described
+     * @throws TimeoutException if a holder may still have it. The lock stays revoked, and goes to the next waiter as
+     *     described
      * @throws InvalidRequestException if the cluster is below feature level 2
      * @throws IllegalArgumentException if {@code lock} does not begin with a kind of lock
      */
@@ -184,7 +185,7 @@ public final class Locks {
                 return;
             }
             Runnable stopped = () -> completeExceptionally(new NodeStoppedException(
-                    lock + " is revoked, but the node or client was closed before it passed on"));
+                    lock + " is revoked, but the node or client was closed before the holder released it"));
             link.onClose(stopped);
             var unused = whenComplete((done, failure) -> link.forget(stopped));
             ask(Messages.queryHolders(lock, firstToken, result.longAt(Long.BYTES)), holders);
@@ -204,14 +205,14 @@ public final class Locks {
 
         private String why(@Nullable Bytes left, Throwable failure) {
             if (left == null) {
-                return "it is unknown whether it has passed on: "
+                return "it is unknown whether the holder has released it: "
                         + Failures.cause(failure).getMessage();
             }
             if (lock.startsWith(LeaseTable.KIND)) {
                 return "its holder has not released it within " + timeout + ", and cannot be told. It ends with the"
                         + " job, or with the session of the holder: stop its process";
             }
-            return "its holder has not confirmed that within " + timeout + ". It passes on when the holder has stopped,"
+            return "its holder has not confirmed that within " + timeout + ". It is free when the holder has stopped,"
                     + " or after the timeout of its session"
                     + (left.longAt(Long.BYTES) == 0
                             ? ""

@@ -78,7 +78,9 @@ final class Loss extends RequestFuture<Void> {
         return copy().completeAsync(value, executor);
     }
 
-    /** Unlike an ordinary copy, this one is forgotten when its owner completes it. */
+    /**
+     * Returns a copy that is unlinked from this future when the copy completes, so that timed-out copies do not leak.
+     */
     @Override
     public CompletableFuture<Void> copy() {
         CompletableFuture<Void> copy = newIncompleteFuture();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record Maps(PersistentMap<Key, Value> values, PersistentMap<Due, Boolean> due) {
     static final Maps EMPTY = new Maps(PersistentMap.empty(), PersistentMap.empty());
 
-    /** Values that expire within such a step share one entry of the log. */
+    /** Timers are rounded up to a multiple of this, so that one log entry expires many values. */
     private static final long TIMER_STEP_MILLIS = 100;
 
     record Key(String map, String name) implements Comparable<Key> {

@@ -121,7 +121,7 @@ final class Messages {
         return encode(LEAVE_QUEUE, target -> target.writeLong(request));
     }
 
-    /** Ends a lease after a further time. */
+    /** Releases a lease, which stays unavailable for another {@code keptMillis}. */
     static Bytes releaseLease(String name, long holder, long keptMillis) {
         return encode(RELEASE_LEASE, target -> {
             target.writeUTF(name);
@@ -166,7 +166,7 @@ final class Messages {
     /**
      * Sets or removes a value.
      *
-     * @param expected the present value that {@link #IF_EQUAL} requires
+     * @param expected the current value that {@link #IF_EQUAL} requires
      * @param value null to remove it
      * @param lifetimeMillis 0 if it does not expire
      */

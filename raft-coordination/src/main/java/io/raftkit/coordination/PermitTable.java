@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * recovered from a log that lagged, or from a backup, gives out greater tokens than the old one did.
  *
  * <p>A revoked permit is only marked. Like any other, it is free when its holder releases it or its session ends:
- * before that, the holder may be sure to have it.
+ * before that, the holder may still believe that it holds the permit.
  */
 final class PermitTable {
     /** The answer to a request that is queued, or that got no permit and does not wait. */
@@ -44,8 +44,8 @@ final class PermitTable {
     static final long TOO_MANY = -1;
 
     /**
-     * The maximum number of granted and queued requests per session. It limits the state, so no later version may
-     * change it.
+     * The maximum number of granted and queued requests per session. Later releases must not change it, because it
+     * affects how commands are applied.
      */
     static final int MAX_PER_SESSION = 100_000;
 
@@ -135,7 +135,7 @@ final class PermitTable {
         return claim.token;
     }
 
-    /** The claims of a session share one string. */
+    /** Deduplicates the process name among the claims of a session, to save memory. */
     private static String shared(String process, NavigableMap<Long, Claim> own) {
         String former = own.isEmpty() ? "" : own.lastEntry().getValue().process;
         return former.equals(process) ? former : process;

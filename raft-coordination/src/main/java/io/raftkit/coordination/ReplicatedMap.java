@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The methods wait until the cluster has answered, for up to ten seconds, and fail with a {@code RaftException}. Its
  * {@code retry()} says whether the map may have changed. After {@code UndecidedException}, it may also change later.
  *
- * <p>A lifetime belongs to a value: a change without one, also by {@code replace}, makes the key permanent.
+ * <p>A lifetime belongs to a value: a write without a lifetime, including {@code replace}, makes the key permanent.
  *
- * <p>The time of the log decides when a value expires. The Raft leader then removes it, also if its writer is gone.
+ * <p>Expiry is based on the timestamps of log entries. The Raft leader removes an expired value, even if the process
+ * that wrote it has stopped.
  *
  * @param <V> the type of the values; keys are strings
  */
@@ -78,19 +79,22 @@ public final class ReplicatedMap<V> {
     }
 
     /**
-     * Sets the value of a key for some time, and returns the former one. The time of the log decides: it follows the
-     * clock of the Raft leader. Others may see the value a second longer.
+     * Sets a value that expires after {@code lifetime}, and returns the previous value. Expiry follows the Raft
+     * leader's clock. Other processes may see the value for a second longer.
      */
     public Optional<V> put(String key, V value, Duration lifetime) {
         return coordination.await("put()", () -> putAsync(key, value, lifetime));
     }
 
-    /** Sets the value of a key that has none. Returns the present value, or nothing if this has set it. */
+    /** Sets the value if the key is absent. Returns the existing value, or empty if this call has set the value. */
     public Optional<V> putIfAbsent(String key, V value) {
         return coordination.await("putIfAbsent()", () -> putIfAbsentAsync(key, value));
     }
 
-    /** Like {@link #putIfAbsent(String, Object)}, for some time. A present value keeps its own lifetime. */
+    /**
+     * Like {@link #putIfAbsent(String, Object)}, but the value expires after {@code lifetime}. A present value keeps
+     * its own lifetime.
+     */
     public Optional<V> putIfAbsent(String key, V value, Duration lifetime) {
         return coordination.await("putIfAbsent()", () -> putIfAbsentAsync(key, value, lifetime));
     }
@@ -107,7 +111,10 @@ public final class ReplicatedMap<V> {
         return coordination.await("replace()", () -> replaceAsync(key, expected, value));
     }
 
-    /** Like {@link #replace(String, Object, Object)}, for some time from now on. The two values may be the same. */
+    /**
+     * Like {@link #replace(String, Object, Object)}, but the new value expires after {@code lifetime}. Pass the same
+     * value twice to renew its lifetime.
+     */
     public boolean replace(String key, V expected, V value, Duration lifetime) {
         return coordination.await("replace()", () -> replaceAsync(key, expected, value, lifetime));
     }
@@ -319,7 +326,7 @@ public final class ReplicatedMap<V> {
             }
             known.put(key, value);
             if (value.expiresAt() > 0) {
-                coordination.expiry().later(Duration.ZERO); // the result is the time until the next expiry
+                coordination.expiry().later(Duration.ZERO); // the removal reports when the next value expires
             }
             tell(key, value);
         }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The real time that a lease still needs, at most. It stays true however late it arrives.
+ * An upper bound on the remaining real time of a lease. The bound stays valid however late it is received.
  *
  * @param revision grows with each grant, extension and release of any lease; 0 if there is no such lease
  */
