@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Registers the gauges that both nodes and hosts have, so that alarms and dashboards hold for both. */
+/** Registers the gauges that both nodes and hosts have, so that alerts and dashboards work for both. */
 final class CommonGauges {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -69,7 +69,7 @@ final class CommonGauges {
                 .toList();
     }
 
-    /** The same for each cause of a problem. */
+    /** Like {@link #byRole}, with a gauge for each cause of a problem. */
     List<Meter> byCause(String name, IntUnaryOperator value) {
         return Stream.of(Cause.values())
                 .filter(cause -> cause != Cause.NONE)

@@ -31,8 +31,7 @@ final class Descriptions {
             case "raftkit.tolerated.failures" -> "How many more voters can fail; -1 without a leader or a majority";
             case "raftkit.disk.full" -> "1 while the disk of the log is full";
             case "raftkit.certificate.expiry" -> "When the certificate of the node expires, since the Unix epoch";
-            case "raftkit.difference.index" ->
-                "The first entry of the run in which a member differs from others, else 0";
+            case "raftkit.difference.index" -> "The start of the log range in which a member has diverged, else 0";
             case "raftkit.requests" -> "The time from a request to its answer";
             case "raftkit.requests.failed" -> "Requests that failed for any reason";
             case "raftkit.commit.stage" -> "The time of commits in each stage";

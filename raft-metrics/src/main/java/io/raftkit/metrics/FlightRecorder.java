@@ -93,7 +93,7 @@ final class FlightRecorder {
 
     private long term;
 
-    /** @param group empty for a lone node */
+    /** @param group empty for a standalone node */
     FlightRecorder(NodeId node, String group) {
         this.node = node.value();
         this.group = group;

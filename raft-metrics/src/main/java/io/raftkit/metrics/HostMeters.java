@@ -96,7 +96,10 @@ final class HostMeters implements HostListener {
         }
     }
 
-    /** The first leader of a group is left out of the average: while groups start, each would count as a large part. */
+    /**
+     * Counts a leader change. A group's first leader is excluded from the average, which would otherwise be inflated
+     * during startup, while few groups exist.
+     */
     void leaderChanged(boolean isFirst) {
         leaderChanges.increment();
         if (!isFirst) {
@@ -104,7 +107,7 @@ final class HostMeters implements HostListener {
         }
     }
 
-    /** Another host has meters while it shares a group with this one. */
+    /** Updates the per-peer meters. A peer has meters as long as it shares at least one group with this host. */
     synchronized void configured(GroupObserver group, Configuration configuration) {
         List<NodeId> now = configuration.endpoints().stream()
                 .map(Endpoint::id)
@@ -140,7 +143,9 @@ final class HostMeters implements HostListener {
                 .register(registry);
     }
 
-    /** Takes no lock: the raft loop needs that of this object when members change. */
+    /**
+     * Returns the cached totals. Not synchronized, because the raft loop takes this object's lock when members change.
+     */
     private Totals totals() {
         Reading reading = latest;
         if (reading == null || now() - reading.at() >= MAX_AGE_NANOS) {

@@ -80,7 +80,10 @@ public final class MeterObserver implements NodeObserver {
     private final DistributionSummary bytes;
     private final Timer syncs;
 
-    /** Null until the node has reported them. Guarded by {@code stages}, like changes of its maps. */
+    /**
+     * The cluster's members; null until the node has reported them. Guarded by {@code stages}, like changes of its
+     * maps.
+     */
     private @Nullable Set<NodeId> members;
 
     private @Nullable NodeId leader;
@@ -137,7 +140,10 @@ public final class MeterObserver implements NodeObserver {
                 .register(registry);
     }
 
-    /** The reasons are too many to have a histogram each from the start, so this counts them all. */
+    /**
+     * Counts failures of any kind. Exists from the start, unlike the per-reason histograms, of which there are too
+     * many.
+     */
     private Counter failures(Request request) {
         return counter("raftkit.requests.failed", Tags.of("request", RaftMetrics.nameOf(request)));
     }
@@ -177,7 +183,9 @@ public final class MeterObserver implements NodeObserver {
         return Objects.requireNonNull(stages.get(stage));
     }
 
-    /** Null for a server that is no member: a removed one may still answer. */
+    /**
+     * Registers a stage timer. Returns null for a non-member, because a removed server may still send late responses.
+     */
     private @Nullable Timer register(Stage stage, NodeId server) {
         synchronized (stages) {
             if (members != null && !members.contains(server) && !server.equals(node)) {

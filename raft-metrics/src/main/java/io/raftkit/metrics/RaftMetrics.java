@@ -36,7 +36,7 @@ public final class RaftMetrics implements MeterBinder, AutoCloseable {
     private final RaftNode node;
     private final Tags tags;
 
-    /** Null unless the node is one of a {@link HostMetrics}, which observes it. */
+    /** The host's observer of this node; null unless these metrics come from {@link HostMetrics#group}. */
     private final @Nullable GroupObserver onHost;
 
     private final List<Meter> meters = new ArrayList<>();

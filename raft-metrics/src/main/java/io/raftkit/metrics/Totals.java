@@ -47,10 +47,10 @@ final class Totals {
     private final Map<NodeId, Peer> peers = new HashMap<>();
     private final Map<NodeId, Long> differences = new HashMap<>();
 
-    /** In a sum, the empty queues of other groups would hide one that is full. */
+    /** The fullest queue of each name across all groups. A sum would hide one full queue among many empty queues. */
     private final Map<QueueName, Queue> fullest = new HashMap<>();
 
-    /** The values of one node. Unlike a group in the sums of a host, it keeps them when it has stopped. */
+    /** The values of one node. Includes a stopped node's last values, which a host's totals leave out. */
     static Totals of(RaftNode node) {
         Totals totals = new Totals();
         totals.add(node, node.health());

@@ -21,7 +21,7 @@ final class Certificates {
 
     private Certificates() {}
 
-    /** Files and bundles are read again while the application runs. */
+    /** Creates the TLS options. Files and bundles are read again while the application runs. */
     static TlsOptions of(CoordinationProperties.Tls tls, Supplier<@Nullable SslBundles> bundles) {
         String name = tls.bundle();
         if (name == null) {
@@ -61,7 +61,7 @@ final class Certificates {
         }
     }
 
-    /** Without a trust store, every certificate of a public authority would be accepted. */
+    /** Requires a trust store, because otherwise every certificate of a public authority would be accepted. */
     private static TlsOptions bundle(Supplier<SslBundle> current) {
         SslStoreBundle stores = current.get().getStores();
         if (stores.getKeyStore() == null || stores.getTrustStore() == null) {

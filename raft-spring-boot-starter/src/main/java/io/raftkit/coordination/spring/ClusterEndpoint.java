@@ -30,7 +30,10 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.core.env.Environment;
 
-/** Shows the node, the members and the locks. Spring Boot offers its changes only if its access is unrestricted. */
+/**
+ * The actuator endpoint that shows the node, the members and the locks. Spring Boot exposes its write operations only
+ * if its access is unrestricted.
+ */
 @Endpoint(id = "raftkit", defaultAccess = Access.READ_ONLY)
 final class ClusterEndpoint {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
@@ -46,7 +49,10 @@ final class ClusterEndpoint {
         this.isOnlyEnabled = isOnlyEnabled(environment);
     }
 
-    /** Spring Boot takes its older properties for enabling an endpoint as unrestricted access. */
+    /**
+     * Whether only a legacy {@code enabled} property turns the endpoint on. Spring Boot treats that as unrestricted
+     * access, but this endpoint requires an explicit opt-in for writes.
+     */
     private static boolean isOnlyEnabled(Environment environment) {
         String access =
                 environment.getProperty(ACCESS, environment.getProperty("management.endpoints.access.default", ""));
@@ -55,7 +61,7 @@ final class ClusterEndpoint {
                         .anyMatch(name -> environment.getProperty(name, Boolean.class, false));
     }
 
-    /** A node answers also without a leader. Parts that need one are then replaced by the reason. */
+    /** Describes the cluster. Works without a leader: sections that need a leader then contain an error message. */
     @ReadOperation
     public Map<String, Object> describe() throws InterruptedException {
         Map<String, Object> all = new LinkedHashMap<>();
@@ -122,7 +128,7 @@ final class ClusterEndpoint {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Answers when the change is complete. */
+    /** Runs an administrative action, and returns when it is complete. */
     @WriteOperation
     public Map<String, Object> change(@Selector String action, String target) throws InterruptedException {
         if (isOnlyEnabled) {

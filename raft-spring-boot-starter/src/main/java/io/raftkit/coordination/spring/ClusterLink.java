@@ -81,7 +81,7 @@ final class ClusterLink implements AutoCloseable {
                     "servers", "is for an application without a node: remove it, or id and stateful-set");
         }
         Set<String> unused = NodeProperties.onlyForANode(given);
-        if (!unused.isEmpty()) { // no failure: applications with and without a node may share one file
+        if (!unused.isEmpty()) { // only a warning: instances with and without a node may share a configuration
             LOG.warn(
                     "{} is set, so this instance has no node, and ignores {}. Remove these, or replace servers by id",
                     SetupException.property("servers"),

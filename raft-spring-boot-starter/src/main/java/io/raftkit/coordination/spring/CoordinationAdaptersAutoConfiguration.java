@@ -20,7 +20,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.LockRegistry;
 
-/** Offers a {@link Coordination} through the interfaces of Spring and of other libraries, as far as they are there. */
+/**
+ * Offers a {@link Coordination} through the interfaces of Spring and of other libraries, if they are on the class path.
+ */
 @AutoConfiguration(after = CoordinationAutoConfiguration.class)
 @ConditionalOnSingleCandidate(Coordination.class)
 final class CoordinationAdaptersAutoConfiguration {
@@ -35,7 +37,10 @@ final class CoordinationAdaptersAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(LockProvider.class)
     static final class ShedLock {
-        /** Not lazy: it measures the leases of others from its creation on. */
+        /**
+         * Not lazy, because the provider starts tracking the elapsed time of other instances' leases when it is
+         * created.
+         */
         @Bean
         @Lazy(false)
         @ConditionalOnMissingBean(LockProvider.class)
@@ -54,7 +59,10 @@ final class CoordinationAdaptersAutoConfiguration {
         }
     }
 
-    /** Spring would inject the other registry for any type argument. As a fallback, this one serves only its own. */
+    /**
+     * Provides a {@code LockRegistry<DistributedLock>}. Without it, Spring would inject the raw-typed registry for that
+     * type. It is a fallback bean, so other injection points still get the raw-typed registry.
+     */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(DistributedLock.class)
     @Import(Integration.class) // first, because the condition below looks for its bean

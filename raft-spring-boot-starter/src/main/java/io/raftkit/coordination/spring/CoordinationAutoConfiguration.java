@@ -76,7 +76,7 @@ public final class CoordinationAutoConfiguration {
         return new RunningJobs(context);
     }
 
-    /** Also without a cluster in the properties, because the application may have a server of its own. */
+    /** Registered even without a cluster in the properties, because the application may have a server of its own. */
     @Bean
     @Lazy(false)
     @ConditionalOnMissingBean(ApplicationAvailability.class)

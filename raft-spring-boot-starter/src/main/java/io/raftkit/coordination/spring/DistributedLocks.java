@@ -14,12 +14,12 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /**
  * The locks of a {@link CoordinationLockRegistry} as {@link DistributedLock}s of Spring Integration 7. A lock is lost
- * when the latest time to live that its holder has named is over, or earlier with the holder's session.
+ * when the latest time to live that its holder has set expires, or earlier with the holder's session.
  */
 final class DistributedLocks implements LockRegistry<DistributedLock> {
     private final CoordinationLockRegistry locks;
 
-    /** Each completes when its time is over, and is cancelled when it is replaced or its lock is released. */
+    /** The time-to-live timer of each held lock. A timer is cancelled when it is replaced or its lock is released. */
     private final Map<Held, CompletableFuture<Held>> timers = new ConcurrentHashMap<>();
 
     DistributedLocks(CoordinationLockRegistry locks) {

@@ -22,7 +22,7 @@ import org.springframework.core.PriorityOrdered;
 final class FailedStart implements DestructionAwareBeanPostProcessor, PriorityOrdered, ApplicationContextAware {
     private static final String PROBE = FailedStart.class.getName() + ".probe";
 
-    /** Spring finds no beans while it destroys them. */
+    /** Collected in advance, because beans cannot be looked up while Spring is destroying them. */
     private final Queue<Coordination> running = new ConcurrentLinkedQueue<>();
 
     private @Nullable ConfigurableApplicationContext context;
@@ -37,7 +37,7 @@ final class FailedStart implements DestructionAwareBeanPostProcessor, PriorityOr
         return Objects.requireNonNull(context);
     }
 
-    /** Before the processor that calls {@code @PreDestroy} methods. */
+    /** Runs before the processor that calls {@code @PreDestroy} methods. */
     @Override
     public int getOrder() {
         return Ordered.HIGHEST_PRECEDENCE;
@@ -66,7 +66,10 @@ final class FailedStart implements DestructionAwareBeanPostProcessor, PriorityOr
                 && beans.getBeanDefinition(name).isSingleton();
     }
 
-    /** A running application may destroy single beans too. Only the refusal of a new one shows the difference. */
+    /**
+     * Whether the whole context is being destroyed, rather than a single bean. The only sign is that Spring refuses to
+     * create a new singleton, so this method tries to create one.
+     */
     private boolean destroysAllBeans() {
         if (!(context().getBeanFactory() instanceof DefaultSingletonBeanRegistry registry)) {
             return false;

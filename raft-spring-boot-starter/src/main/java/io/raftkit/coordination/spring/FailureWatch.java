@@ -27,13 +27,14 @@ import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Finds the beans that only a restart of the application mends, the starter's and the application's own: servers, nodes
- * and hosts that have failed, and clients whose cluster has ended. It publishes the first as broken liveness.
+ * Watches RaftKit beans, whether the starter or the application created them, for failures that need a restart: failed
+ * servers, nodes and hosts, and clients whose cluster no longer exists. Publishes the first failure as
+ * {@link LivenessState#BROKEN}.
  */
 final class FailureWatch implements DestructionAwareBeanPostProcessor, ApplicationContextAware, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FailureWatch.class);
 
-    /** A server that is built takes no further listener, so it is polled. */
+    /** The polling interval. Polling is needed because listeners cannot be added to a server once it is built. */
     private static final long POLL_MILLIS = 500;
 
     private final Map<String, Supplier<Optional<Throwable>>> watched = new ConcurrentHashMap<>();
@@ -90,7 +91,10 @@ final class FailureWatch implements DestructionAwareBeanPostProcessor, Applicati
         }
     }
 
-    /** A client closes itself on its own thread. One that the application closes has not failed. */
+    /**
+     * Reports a failure if the client closes itself, which it does on its own thread. A close by the application is not
+     * a failure.
+     */
     private static Supplier<Optional<Throwable>> endOf(RaftClient client) {
         AtomicReference<Optional<Throwable>> end = new AtomicReference<>(Optional.empty());
         SessionLink link = client.sessions();

@@ -25,13 +25,13 @@ record HealthProbe(boolean isUp, Map<String, String> details) {
     static final String FAILURE = "the health of the cluster is unknown";
     private static final long TIMEOUT_SECONDS = 2;
 
-    /** Asks the node. Without one, reads from the cluster, which answers only with a leader and a majority. */
+    /** Returns the local node's health. Without a local node, tries a read, which needs a leader and a majority. */
     static HealthProbe of(Coordination coordination, @Nullable ClusterLink link) throws InterruptedException {
         Optional<RaftServer> server = link == null ? Optional.empty() : link.server();
         return server.isPresent() ? of(server.get().node()) : read(coordination);
     }
 
-    /** Each kind of risk is a detail, such as {@code risk.snapshots_fail}, and leaves the node up. */
+    /** Each kind of risk is a detail, such as {@code risk.snapshots_fail}, and does not change the status. */
     static HealthProbe of(RaftNode node) {
         HealthProbe health = of(node.health());
         Map<String, String> details = new LinkedHashMap<>(health.details());

@@ -16,13 +16,15 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 
 /**
- * The liveness and readiness of the application, lowered by those of its node. They are computed when asked for: events
- * would race with Spring Boot's own at the start, and overwrite those of the application.
+ * Reports the application as not live or not ready when its node is not. The states are computed on demand, because
+ * published events would race with Spring Boot's startup events, and overwrite the application's own.
  */
 final class NodeAvailability extends ApplicationAvailabilityBean {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAvailability.class);
 
-    /** An instance that has served stays ready through an election, but not if its members cannot hold one. */
+    /**
+     * How long an instance that was ready stays ready without a leader, so that an election does not stop its traffic.
+     */
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(30);
 
     private final FailureWatch failures;
@@ -61,7 +63,8 @@ final class NodeAvailability extends ApplicationAvailabilityBean {
 
     /** A rolling restart must not go on to the next instance before this one has its vote again. */
     private boolean isReady(RaftServer server) {
-        // Kubernetes replaces a lost pod only while the pods before it are ready.
+        // Report ready while waiting for other members: Kubernetes creates a missing pod only while all lower-numbered
+        // pods are ready.
         if ((isPod || !hasBeenReady) && server.waitsForOthers()) {
             return true;
         }

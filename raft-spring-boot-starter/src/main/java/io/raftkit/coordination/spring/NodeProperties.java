@@ -29,13 +29,16 @@ final class NodeProperties {
     private static final Map<String, String> RENAMED =
             Map.of("tlsCert", "tls.certificate", "tlsKey", "tls.key", "tlsTrust", "tls.trust");
 
-    /** Longer than the restart of a pod: one that goes back to 0.3.0 cannot rejoin. */
+    /**
+     * How long a non-voting pod may be silent before it is removed. Longer than a pod restart, because a pod that is
+     * rolled back to 0.3.0 cannot rejoin.
+     */
     private static final Duration REMOVE_PODS_AFTER = Duration.ofMinutes(5);
 
     private NodeProperties() {}
 
     /**
-     * The settings by the names of their properties. Later ones count.
+     * The settings by the names of their properties. Later entries override earlier entries.
      *
      * @param hostName the environment variable HOSTNAME
      */
@@ -87,7 +90,7 @@ final class NodeProperties {
         put(all, "plain-text", given.plainText() && given.tls() == null);
     }
 
-    /** A pod is not removed by default if only an administrator could add it again. */
+    /** Whether a removed pod can rejoin without an administrator. Only then are silent pods removed by default. */
     private static boolean canRejoin(CoordinationProperties given) {
         boolean lacksToken =
                 Stream.of(given.joinTokenFile(), given.adminTokenFile()).noneMatch(StringUtils::hasText)

@@ -20,7 +20,7 @@ final class ReplicatedBean {
 
     private ReplicatedBean() {}
 
-    /** Null if there is none. The beans of a parent context do not count. */
+    /** Returns the state machine to replicate, or null. The beans of a parent context do not count. */
     static @Nullable StateMachine of(ApplicationContext context, CoordinationProperties given) {
         List<String> names = List.of(context.getBeanNamesForType(StateMachine.class));
         if (names.isEmpty() || !given.replicateBean()) {
@@ -44,8 +44,8 @@ final class ReplicatedBean {
     }
 
     /**
-     * Takes the place of beans that seem to be for another node. If the cluster does have commands or a state of the
-     * application, that guess was wrong, and the node stops instead of dropping them.
+     * A placeholder that is used when the state machine beans seem to be meant for another node. If the cluster does
+     * have commands or a state of the application, that guess was wrong, and the node stops instead of dropping them.
      */
     record Vacancy(String problem) implements StateMachine {
         @Override

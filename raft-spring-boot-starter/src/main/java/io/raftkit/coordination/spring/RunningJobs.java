@@ -23,7 +23,7 @@ final class RunningJobs implements SmartLifecycle {
         this.context = context;
     }
 
-    /** The phase of the pools, so that the waits do not add up. */
+    /** Uses the shutdown phase of Spring's thread pools, so that both waits run concurrently. */
     @Override
     public int getPhase() {
         return ExecutorConfigurationSupport.DEFAULT_PHASE;
@@ -62,7 +62,10 @@ final class RunningJobs implements SmartLifecycle {
         }
     }
 
-    /** A virtual thread ends with its job. Another may be idle, after a job that has left its lease to expire. */
+    /**
+     * Whether a lease holder is still running its job. A virtual thread ends with its job. A platform thread may be
+     * idle after a job that left its lease to expire, so its stack is inspected.
+     */
     private static boolean runsJob(Thread holder) {
         boolean isVirtual = holder.getClass().getName().endsWith("VirtualThread"); // Java 17 has no isVirtual()
         return isVirtual

@@ -41,7 +41,10 @@ final class SetupFailureAnalyzer implements FailureAnalyzer {
         return null;
     }
 
-    /** The beans of the application are created first, so a misspelt property was not reported yet. */
+    /**
+     * Lists unknown properties, or returns {@code otherwise}. The beans of the application are created first, so a
+     * misspelt property was not reported yet.
+     */
     private String mistakeOr(String otherwise) {
         List<?> unknown = UnknownProperties.of(environment);
         return unknown.isEmpty() ? otherwise : "These properties are unknown: " + unknown;

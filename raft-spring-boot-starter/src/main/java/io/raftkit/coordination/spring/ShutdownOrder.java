@@ -27,7 +27,7 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Or
         this.context = context;
     }
 
-    /** Before the executors, which then refuse the tasks and asynchronous events of a leader. */
+    /** Runs before the executors shut down, after which they would reject a leader's tasks and asynchronous events. */
     @Override
     public int getOrder() {
         return Ordered.HIGHEST_PRECEDENCE;
@@ -49,7 +49,7 @@ final class ShutdownOrder implements ApplicationListener<ContextClosedEvent>, Or
                 Set<String> needed = new HashSet<>();
                 addDependencies(name, needed);
                 for (String executor : beans.getBeanNamesForType(Executor.class, false, false)) {
-                    if (!needed.contains(executor)) { // it would take the state machine with it, before the node
+                    if (!needed.contains(executor)) { // a cycle would destroy the state machine before the node
                         beans.registerDependentBean(name, executor);
                     }
                 }

@@ -23,8 +23,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Tells an application's own properties below the prefix from misspelt ones. A misspelt directory would start an empty
- * node, and a misspelt token file would leave a port open.
+ * Distinguishes an application's own properties below the prefix from misspelt ones. A misspelt directory would start
+ * an empty node, and a misspelt token file would leave a port open.
  */
 final class UnknownProperties {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownProperties.class);
@@ -58,7 +58,7 @@ final class UnknownProperties {
                                 + SetupException.property("check-spelling") + "=false",
                         null);
             }
-            LOG.warn("{} is no property of RaftKit, which ignores it", name);
+            LOG.warn("{} is not a property of RaftKit, which ignores it", name);
         }
     }
 
