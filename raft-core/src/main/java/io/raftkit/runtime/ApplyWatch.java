@@ -8,9 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a busy apply loop from a hung one, which makes a leader hand over: commands are committed meanwhile, but
- * clients get no results. The loop is only busy while it goes from one entry or query to the next, and during a query
- * that has run for less than {@code requestTimeout}. Another leader would get the same work.
+ * Detects a hung apply loop and makes a leader transfer its leadership, because commands would commit but clients would
+ * get no results. A loop that is merely busy causes no transfer, since another leader would get the same work. The loop
+ * counts as busy while it advances through entries and queries, or runs a query that has taken less than
+ * {@code requestTimeout}.
  */
 final class ApplyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ApplyWatch.class);
@@ -20,7 +21,7 @@ final class ApplyWatch {
     private final NodeComponent node;
     private final ReadQueue reads;
 
-    /** As of the last {@link #progress}, on the watching thread. The query may have ended since. */
+    /** Whether a query within its timeout was running at the last {@link #progress}. Used on the watching thread. */
     private boolean isBusy;
 
     ApplyWatch(NodeSettings settings, PreStartServices early, NodeComponent node) {
@@ -35,14 +36,17 @@ final class ApplyWatch {
                 .start(settings.config().electionTimeout(), this::progress, this::heldUp);
     }
 
-    /** Also changes when a query ends or is late, so that the loop is reported again if it stays blocked. */
+    /**
+     * A value that changes whenever the apply loop advances. It also changes when a query ends or exceeds its timeout,
+     * so that a loop that stays blocked is reported again.
+     */
     private long progress() {
         isBusy = isInTimelyQuery();
         long commands = node.applier().lastApplied() + node.proposals().shedCommands();
         return 2 * (commands + reads.begunReads()) + (isBusy ? 1 : 0);
     }
 
-    /** The time counts from the query's beginning: a wait for other queries is overload, and no fault. */
+    /** Whether a query is running and within its timeout. Time in the queue does not count: that is overload. */
     private boolean isInTimelyQuery() {
         return reads.timeInQuery()
                 .filter(time -> time.compareTo(settings.config().requestTimeout()) < 0)
@@ -57,7 +61,8 @@ final class ApplyWatch {
         node.healthWatch().resume();
         if (isBusy) {
             LOG.warn(
-                    "{} is held up by a query: answer it with captureQuery, which each wrapper must pass on", settings);
+                    "{} is held up by a query: answer it with captureQuery, which each wrapper must delegate",
+                    settings);
         } else if (early.availability().isLeader()) {
             var unused = node.changes().transferLeadership(null, false);
         }

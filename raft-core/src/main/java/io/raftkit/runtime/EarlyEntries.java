@@ -35,7 +35,10 @@ final class EarlyEntries {
     private long heldBytes;
     private long waitingSince;
 
-    /** The term whose entries have been arriving without a loss. Other requests may be probes, which must not wait. */
+    /**
+     * The term whose entries have been arriving without a loss. Requests of other terms may be log probes, which must
+     * not be delayed.
+     */
     private long streamingTerm = NO_TERM;
 
     @Inject
@@ -45,9 +48,9 @@ final class EarlyEntries {
         this.clock = loops.raft();
     }
 
-    /** Whether the core must not see this input yet. */
+    /** Buffers the input if it has arrived out of order, and returns whether it was buffered. */
     boolean holds(Input input) {
-        if (input instanceof Input.Disconnected) { // a message after this would look like a sign of life
+        if (input instanceof Input.Disconnected) { // a buffered message would make the leader look alive
             held.clear();
             heldBytes = 0;
             streamingTerm = NO_TERM;

@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins the turns of the {@link ServiceProbe}, and acts on a node's health: logs each cause once, and fails the
- * clients that would wait for events in vain.
+ * Schedules the turns of the {@link ServiceProbe} and reacts to poor health: logs each cause once, and fails requests
+ * for events that this node cannot serve.
  *
- * <p>A probe wakes a quiet group, so the turns pause there while the node has nothing left to do.
+ * <p>A probe would wake a quiet (idle) group, so probing pauses while the group is quiet and has no pending work.
  */
 @NodeScope
 final class HealthWatch {
@@ -37,7 +37,10 @@ final class HealthWatch {
     /** Election timeouts between two probes of a quiet group's apply loop, at least. */
     private static final int TIMEOUTS_PER_QUIET_PROBE = 5;
 
-    /** For programs of 0.2.0, whose loops over events end at a failure. A system property needs no change to them. */
+    /**
+     * Keeps requests for events waiting on an unhealthy node. Programs written for 0.2.0 may stop reading events at the
+     * first failure, and a system property helps them without a code change.
+     */
     private static final String PATIENT_EVENTS = "io.raftkit.patientEvents";
 
     private final boolean areEventsPatient = Boolean.getBoolean(PATIENT_EVENTS);
@@ -54,7 +57,7 @@ final class HealthWatch {
     /** The causes that were logged since the node last served. Guarded by this object. */
     private final Set<Cause> logged = EnumSet.noneOf(Cause.class);
 
-    /** At most one task waits to fail them. */
+    /** Whether a task that fails the requests for events is queued already. */
     private final AtomicBoolean isFailingEvents = new AtomicBoolean();
 
     /** When the apply loop was last probed during a pause. Used on the raft loop. */
@@ -83,7 +86,7 @@ final class HealthWatch {
         this.probedAt = loops.raft().nanoTime();
     }
 
-    /** Keeps time on the raft loop. If the state machine shares that loop and can block it, on the disk loop too. */
+    /** Schedules probing on the raft loop, and also on the disk loop if the state machine can block the raft loop. */
     void start() {
         awaitTurn(loops.raft());
         if (settings.isNonBlocking()) {
@@ -122,7 +125,7 @@ final class HealthWatch {
         }
     }
 
-    /** Ends a pause of the turns, because the apply loop is held up. From any thread. */
+    /** Resumes probing in a quiet group, because the apply loop is blocked. From any thread. */
     void resume() {
         if (quiet.isQuiet()) {
             loops.raft().execute(lifecycle.guard(() -> {
@@ -154,7 +157,7 @@ final class HealthWatch {
         }
     }
 
-    /** Only once in a turn, so that a client that asks again at once does not spin. */
+    /** Fails waiting requests for events. Runs once per turn, so that a client that retries at once does not spin. */
     private void failEvents(NodeHealth health) {
         if (!areEventsPatient && isFailingEvents.compareAndSet(false, true)) {
             loops.bulk().executeApart(lifecycle.guard(() -> {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects that one task blocks an event loop, by sending it probe tasks from another loop.
  *
- * <p>Counts turns of that other loop instead of time: a pause of the whole process must not count as a blocked loop.
+ * <p>Counts timer ticks (turns) of the watching loop instead of time: a pause of the whole process must not count as a
+ * blocked loop.
  */
 final class LoopWatch {
     private static final int TURNS = 2;
@@ -41,7 +42,7 @@ final class LoopWatch {
         this.onHeldUp = onHeldUp;
     }
 
-    /** The loop itself if it has a watch of its own; otherwise a watch that reports on the {@code other} loop. */
+    /** Uses the built-in detection of a {@link WatchedLoop}. Any other loop is probed from the loop {@code other}. */
     static Starter of(EventLoop watched, EventLoop other) {
         if (watched instanceof WatchedLoop ofHost) {
             return ofHost::watch;

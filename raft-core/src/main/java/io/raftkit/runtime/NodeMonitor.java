@@ -22,7 +22,7 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a node to its owner: status, health, gauges and measurements. From any thread, also before the start. */
+/** Provides a node's status, health, gauges and measurements. From any thread, also before the node starts. */
 public final class NodeMonitor {
     private final NodeSettings settings;
     private final Lifecycle lifecycle;

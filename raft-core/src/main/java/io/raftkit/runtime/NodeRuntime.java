@@ -114,7 +114,10 @@ public final class NodeRuntime implements AutoCloseable {
         return incarnation;
     }
 
-    /** Begins the handover of {@link #close}, which then tries no other. So many leaders can hand over at once. */
+    /**
+     * Starts the leadership transfer ahead of {@link #close}, which then skips its own. This lets a host transfer the
+     * leadership of many groups concurrently.
+     */
     public CompletableFuture<?> beginHandover() {
         hasBegunHandover = true;
         beginStop();
@@ -123,7 +126,7 @@ public final class NodeRuntime implements AutoCloseable {
                 : CompletableFuture.completedFuture(0L);
     }
 
-    /** Drops the log up to an applied entry, as far as that is cheap. Runs {@code begun} when the node gets to it. */
+    /** Compacts the log up to an applied entry, if that is cheap. Runs {@code begun} when the work starts. */
     public void shortenLog(long upTo, Runnable begun) {
         NodeComponent started = Objects.requireNonNull(node);
         started.loops().apply().execute(early.lifecycle().guard(() -> {
@@ -214,7 +217,10 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** A log that has lost its first entry can give it to no other member. */
+    /**
+     * Loads or computes the digest of the initial state. None is computed for a compacted log, because no other member
+     * can then replay this node's log from entry 1.
+     */
     private void noteFirstState(
             NodeComponent wired, @Nullable StatePosition position, RecoveredLog log, @Nullable Snapshot beginning) {
         if (position != null) {
@@ -281,7 +287,10 @@ public final class NodeRuntime implements AutoCloseable {
         return started == null ? 0 : started.versionCheck().featuresInUse();
     }
 
-    /** No number of entries limits a log that is kept whole, or behind a state on disk: see {@code StateCommitter}. */
+    /**
+     * The core's settings. {@code trailingEntries} is unlimited if the whole log is kept, or if the state is on disk,
+     * in which case {@code StateCommitter} decides on compaction.
+     */
     private RaftConfig configOfCore() {
         RaftConfig config = settings.config();
         return ports.application().isOnDisk() || ports.durability().keepsWholeLog()
@@ -289,7 +298,9 @@ public final class NodeRuntime implements AutoCloseable {
                 : config;
     }
 
-    /** Watches the loops that run application code from the disk loop, which runs none. */
+    /**
+     * Detects blocking in the loops that run application code. The checks use the disk loop, which runs no such code.
+     */
     private void watch(NodeComponent started, NodeLoops loops) {
         Duration limit = settings.config().electionTimeout();
         var unused = RiskSource.of(ports.log()); // the first call lets a log begin to watch its files
@@ -317,8 +328,8 @@ public final class NodeRuntime implements AutoCloseable {
     }
 
     /**
-     * Closes the node and its ports, or waits until another thread has done so; an event loop of this node does not
-     * wait, because that thread waits for it.
+     * Closes the node and its ports. If another thread is closing the node, waits for that thread. The node's own event
+     * loops do not wait, which would be a deadlock.
      */
     @Override
     public void close() {
@@ -345,7 +356,7 @@ public final class NodeRuntime implements AutoCloseable {
         closing.run(early.lifecycle()::close);
         closing.run(settings.limits()::close);
         if (started != null) {
-            closing.run(() -> requests.failPending(started)); // a task that waits for one of them can end then
+            closing.run(() -> requests.failPending(started)); // unblocks tasks that wait for a request
         }
         closing.run(this::closeTransport);
         if (started != null && isHung(started.loops().disk())) {
@@ -365,7 +376,9 @@ public final class NodeRuntime implements AutoCloseable {
         }
     }
 
-    /** Starts the time for the checkpoint. A host does so for all its groups at once, so their times do not add up. */
+    /**
+     * Starts the {@code checkpointTimeout}. A host calls this for all groups at once, so their timeouts do not add up.
+     */
     private void beginStop() {
         NodeComponent started = node;
         if (started != null && checkpointNanosLeft == null) {

@@ -87,7 +87,10 @@ final class RaftLoop implements Effect.Visitor {
     /** The time of the next timer; later deadlines are only set once it has fired. */
     private long nextTimer = Long.MAX_VALUE;
 
-    /** The same for a quiet core. It is kept apart, or each short time awake would leave a long timer behind. */
+    /**
+     * The time of the next timer while the group is quiet. Tracked separately, because otherwise each brief wake-up
+     * would leave another long timer pending.
+     */
     private long nextQuietTimer = Long.MAX_VALUE;
 
     private volatile NodeStatus status;
@@ -335,7 +338,7 @@ final class RaftLoop implements Effect.Visitor {
 
     @Override
     public void commit(Effect.Commit effect) {
-        applier.logIsDurableTo(core.durableIndex()); // it may have fallen: entries were replaced
+        applier.logIsDurableTo(core.durableIndex()); // the index falls if entries were replaced
         applier.commitTo(effect.index());
     }
 

@@ -5,8 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 
 /**
- * Event loops of the testkit, which moves the time of the log ahead. Their clocks cannot do that: the log does not
- * follow a jump of the wall clock (ADR 0021), and one of the monotonic clock would end sessions and leaderships.
+ * Event loops that let the testkit advance the timestamps of log entries. Moving a clock would not work: timestamps
+ * ignore jumps of the wall clock (ADR 0021), and a jump of the monotonic clock would expire sessions and cause
+ * elections.
  */
 public interface SkippingLoops extends EventLoops {
     /**
@@ -21,7 +22,7 @@ public interface SkippingLoops extends EventLoops {
         return false;
     }
 
-    /** Divides the thresholds that have no setting and that a short run would never reach, such as an hour. */
+    /** The divisor for fixed thresholds, such as an hour, that a short simulation would otherwise never reach. */
     default int thresholdDivisor() {
         return 1;
     }

@@ -44,14 +44,16 @@ final class ThreadLoop implements EventLoop, Runnable {
     private volatile boolean isClosed;
     private long timerCount;
 
-    /** Whether the last task has added one. Long work continues that way, and must not keep timers waiting. */
+    /**
+     * Whether the last task has queued another task on this loop. Long work is split that way, so due timers run next.
+     */
     private boolean isContinued;
 
     ThreadLoop(String name) {
         this(name, new ConcurrentLinkedQueue<>());
     }
 
-    /** Keeps its tasks in {@code tasks}, an empty queue for many threads. */
+    /** Creates a loop that uses {@code tasks}, which must be an empty, thread-safe queue. */
     ThreadLoop(String name, Queue<Runnable> tasks) {
         this.tasks = tasks;
         thread = new Thread(this, name);
@@ -218,7 +220,10 @@ final class ThreadLoop implements EventLoop, Runnable {
             left = deadline - System.nanoTime();
         }
         if (thread.isAlive() && !isCurrentThread()) {
-            LOG.warn("{} does not end", thread.getName(), new ThreadStack(thread));
+            LOG.warn(
+                    "thread {} has not stopped in time; the stack trace shows what it is running",
+                    thread.getName(),
+                    new ThreadStack(thread));
         }
         apart.awaitEnd();
         return isInterrupted;

@@ -13,6 +13,6 @@ public interface WatchedLoop extends EventLoop {
         watch(limit, () -> 0, onHeldUp);
     }
 
-    /** The same, but each change of {@code progress} counts as the beginning of another task. */
+    /** Calls {@code onHeldUp} if a task runs for longer than {@code limit} without a change of {@code progress}. */
     void watch(Duration limit, LongSupplier progress, Consumer<@Nullable Throwable> onHeldUp);
 }

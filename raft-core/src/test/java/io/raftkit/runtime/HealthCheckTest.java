@@ -37,6 +37,15 @@ class HealthCheckTest {
     }
 
     @Test
+    void lessThanASecondWithoutALeaderIsReportedInMilliseconds() {
+        cluster.stop("n2");
+        cluster.stop("n3");
+        cluster.await(() -> !cluster.node("n1").health().isReady());
+
+        assertThat(cluster.node("n1").health().reason()).matches("n1 has known no leader for [1-9]\\d{0,2} ms: .*");
+    }
+
+    @Test
     void aClosedNodeIsNeitherLiveNorReady() {
         RaftNode node = cluster.node("n1");
         cluster.stop("n1");

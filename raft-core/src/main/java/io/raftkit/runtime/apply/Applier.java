@@ -87,7 +87,7 @@ public final class Applier {
     /** The entries after the last applied one, if their batch has ended early. */
     private List<LogEntry> restOfBatch = List.of();
 
-    /** Whether the state machine is noted as used. */
+    /** Whether {@code markUsed} has been called for the state machine. */
     private boolean isMachineUsed;
 
     @Inject
@@ -232,7 +232,7 @@ public final class Applier {
         }
     }
 
-    /** Waits for the commit index first: the state must never be ahead of what the core knows to be committed. */
+    /** Restores the checkpoint once the commit index reaches it: the state must never be ahead of the commit index. */
     private void tryCheckpoint() {
         if (commitIndex >= checkpoint.usableIndex()) {
             hasTriedCheckpoint = true;
@@ -244,7 +244,7 @@ public final class Applier {
         }
     }
 
-    /** False while a batch is applied, and for good after a command has failed halfway. */
+    /** False while a batch is applied, and permanently after a command has failed halfway. */
     boolean isBetweenEntries() {
         return isBetweenEntries;
     }
@@ -437,7 +437,9 @@ public final class Applier {
         return snapshotTaker.isWriting();
     }
 
-    /** Restores a member's snapshot, unless the leader's later one has come first, and reports the success. */
+    /**
+     * Restores another member's snapshot, unless the state is newer already. Tells {@code done} whether it succeeded.
+     */
     public void rebuild(Snapshot snapshot, Consumer<Boolean> done) {
         committer.whenIdle(() -> done.accept(snapshot.index() < lastApplied || replaceState(snapshot, true)));
     }

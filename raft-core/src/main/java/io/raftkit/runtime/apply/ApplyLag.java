@@ -14,7 +14,7 @@ import jakarta.inject.Inject;
  */
 @NodeScope
 public final class ApplyLag {
-    /** A node is behind if a committed entry has waited for so many election timeouts. */
+    /** A node is behind if a committed entry has waited for this many election timeouts. */
     private static final int MAX_LAG_TIMEOUTS = 2;
 
     private final long electionTimeout;
@@ -31,7 +31,7 @@ public final class ApplyLag {
         this.electionTimeout = settings.config().electionTimeout().toNanos();
     }
 
-    /** Notes the status after a step, and returns whether the state machine is far behind. */
+    /** Records the status after a step, and returns whether the state machine is far behind. */
     public boolean update(NodeStatus status, long now) {
         boolean isLate = now - awaitedSince > MAX_LAG_TIMEOUTS * electionTimeout;
         if (status.lastApplied() < awaitedIndex) {

@@ -12,7 +12,7 @@ final class BatchTime {
 
     private long fitting = MAX_ENTRIES_BETWEEN_CHECKS;
 
-    /** Fewer while entries are slow. */
+    /** How many entries to apply before the clock is read again: fewer while entries are slow. */
     int entriesBetweenChecks() {
         return (int) Math.max(1, Math.min(MAX_ENTRIES_BETWEEN_CHECKS, fitting));
     }

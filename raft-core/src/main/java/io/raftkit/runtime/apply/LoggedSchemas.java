@@ -22,30 +22,30 @@ import org.jspecify.annotations.Nullable;
 /** Compares this version's schemas with those under which the next entries were logged. Used on the apply loop. */
 @NodeScope
 final class LoggedSchemas {
-    /** What this version would lose of a command. */
+    /** The data that this version would lose when it decodes a logged command. */
     record Loss(String reason, boolean isField, boolean forbidsReplay) {}
 
     private final NodeSettings settings;
-    private final LocalSchemas shapes;
+    private final LocalSchemas schemas;
     private final Declaration own;
     private final Rollout rollout;
     private final ReplicatedState state;
     private final Peers peers;
 
-    /** The result of the last comparison, for the shapes in force at the next entry. */
+    /** The result of the last comparison, for the active schemas at the next entry. */
     private @Nullable Declaration compared;
 
     private List<String> conflicts = List.of();
-    private boolean areShapesEqual;
+    private boolean areSchemasEqual;
 
     /** The {@link ReplicatedState#versionChanges} for which the check of additions was chosen. */
     private long checkedChanges = -1;
 
     @Inject
-    LoggedSchemas(NodeSettings settings, LocalSchemas shapes, Rollout rollout, ReplicatedState state, Peers peers) {
+    LoggedSchemas(NodeSettings settings, LocalSchemas schemas, Rollout rollout, ReplicatedState state, Peers peers) {
         this.settings = settings;
-        this.shapes = shapes;
-        this.own = shapes.declaration();
+        this.schemas = schemas;
+        this.own = schemas.declaration();
         this.rollout = rollout;
         this.state = state;
         this.peers = peers;
@@ -53,35 +53,38 @@ final class LoggedSchemas {
 
     /** Catches up with the applied declarations, and sets the check of additions to the state. */
     void update(Levels levels) {
-        if (shapes.areKnown() && checkedChanges != state.versionChanges()) {
+        if (schemas.areKnown() && checkedChanges != state.versionChanges()) {
             checkedChanges = state.versionChanges();
             compareWith(state.declarations().inForce());
-            state.checkBy(shapes.additionCheck(levels, limitOfState(state.configuration())));
+            state.checkBy(schemas.additionCheck(levels, limitOfState(state.configuration())));
         }
     }
 
     boolean areKnown() {
-        return shapes.areKnown();
+        return schemas.areKnown();
     }
 
     boolean mayDiffer() {
-        return shapes.areKnown() && !areShapesEqual;
+        return schemas.areKnown() && !areSchemasEqual;
     }
 
     boolean hasStateChanged(Levels levels) {
-        return mayDiffer() && shapes.additionCheck(levels, compared) != null;
+        return mayDiffer() && schemas.additionCheck(levels, compared) != null;
     }
 
-    /** The shapes to which the state must keep at the next entries; null if no other version has to agree with it. */
+    /**
+     * The schemas that the state must conform to during the next entries; null if no other version needs to read it.
+     */
     private @Nullable Declaration limitOfState(@Nullable Configuration applied) {
         if (peers.members().isEmpty() && !settings.holdsVersion()) {
             return null;
         }
-        // What a lone member has brought into force was exempt then, and stays so in a replay.
+        // A cluster's only member skipped this check when it first applied the entries. So a replay checks them against
+        // the newest active schemas.
         boolean wasAlone = applied != null && applied.members().size() == 1;
         return wasAlone
                         || compared == null
-                        || !shapes.changesOfState(compared, Change.Kind.CONFLICT)
+                        || !schemas.changesOfState(compared, Change.Kind.CONFLICT)
                                 .isEmpty()
                 ? rollout.declarations().inForce()
                 : compared;
@@ -89,13 +92,13 @@ final class LoggedSchemas {
 
     private void compareWith(@Nullable Declaration recorded) {
         if (!Objects.equals(recorded, compared)) {
-            conflicts = recorded == null ? List.of() : shapes.conflictsInCommands(recorded);
-            areShapesEqual = recorded != null && recorded.parts().equals(own.parts());
+            conflicts = recorded == null ? List.of() : schemas.conflictsInCommands(recorded);
+            areSchemasEqual = recorded != null && recorded.parts().equals(own.parts());
         }
         compared = recorded;
     }
 
-    /** Null if this version reads all of a command. */
+    /** The data that this version would lose when it decodes the command; null if there is none. */
     @Nullable
     Loss lossOf(Bytes logged, Levels levels, boolean isNewMember) {
         if (!mayDiffer()) {
@@ -119,21 +122,29 @@ final class LoggedSchemas {
         return loss.kind() == Change.Kind.LOST_FIELD || loss.kind() == Change.Kind.IGNORED_FIELD;
     }
 
-    /** What this version loses of a command, unless an earlier one has lost the same. */
+    /**
+     * The data of a command that this version loses; null if none, or if the {@code earlier} version loses the same.
+     */
     private @Nullable Change newLossAt(Bytes command, @Nullable Declaration earlier) {
-        return shapes.lossAt(command, own)
+        return schemas.lossAt(command, own)
                 .filter(loss ->
-                        earlier == null || !shapes.lossAt(command, earlier).equals(Optional.of(loss)))
+                        earlier == null || !schemas.lossAt(command, earlier).equals(Optional.of(loss)))
                 .orElse(null);
     }
 
-    /** One version may remove a field, and a later one add another. That is no rename, although the two ends look so. */
+    /**
+     * Whether this version decodes an older command as the active version does. If one version removed a field and a
+     * later version added another, a direct comparison with the logged schema would wrongly suggest a rename.
+     */
     private boolean isReadAsByVersionInForce(Bytes command, Levels levels) {
         Declaration inForce = rollout.declarations().inForce();
         return inForce != null && levels.application() < inForce.version() && newLossAt(command, inForce) == null;
     }
 
-    /** Removing a field says that the version in force does not use it, and nothing about those before. */
+    /**
+     * Whether the version that logged the command may have used a field that this version drops. Removing a field
+     * asserts only that the active version does not use it; older versions still may.
+     */
     private boolean mayHaveUsedField(Bytes command, Levels levels) {
         Declaration inForce = rollout.declarations().inForce();
         return inForce != null

@@ -40,7 +40,10 @@ import org.slf4j.LoggerFactory;
 public final class ReplayGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ReplayGuard.class);
 
-    /** In election timeouts: longer than an optional fetch asks, and shorter than a required one. */
+    /**
+     * Election timeouts for which {@link #withholdsState} lasts. Another member's optional fetch gives up within this
+     * time, and a required fetch does not.
+     */
     private static final int WITHHOLDING_TIMEOUTS = 3;
 
     /** What to do with the next entries. */
@@ -48,7 +51,10 @@ public final class ReplayGuard {
 
     record Apply(int count) implements Decision {}
 
-    /** Another member's snapshot should replace them; with {@code acceptsStored}, any that is ahead of the state. */
+    /**
+     * Skips the entries by fetching another member's snapshot. With {@code acceptsStored}, any stored snapshot that is
+     * ahead of this node's state will do.
+     */
     public record Fetch(boolean isRequired, boolean acceptsStored) implements Decision {}
 
     record Stop(String reason) implements Decision {}
@@ -70,7 +76,7 @@ public final class ReplayGuard {
     /** The entry that the last fetch was to replace; 0 if there was none. */
     private long fetchedFor;
 
-    /** The last command that was replayed without a checkpoint or a source; 0 if none. */
+    /** The index of the last older command that was replayed for lack of a checkpoint or snapshot; 0 if none. */
     private long replayedIndex;
 
     private volatile long withholdsUntil = Long.MIN_VALUE;
@@ -100,23 +106,32 @@ public final class ReplayGuard {
         this.appliedBefore = recovered.lastIndex();
     }
 
-    /** Whether corrected code could still replay the same commands, which saving the state would prevent. */
+    /**
+     * Whether the state results from replaying an older version's commands, and no snapshot covers them yet. Saving
+     * this state would prevent a corrected build from replaying them again.
+     */
     public boolean hasReplayedWithoutSource() {
         return replayedIndex > taker.lastIndex() && !durability.isStateOnDisk();
     }
 
-    /** Such a replay must not make a snapshot due. */
+    /** The entries that count towards the next snapshot: all except replayed commands of an older version. */
     List<LogEntry> countedForSnapshot(List<LogEntry> applied) {
         long replayed = replayedIndex + 1 - applied.get(0).index();
         return replayed <= 0 ? applied : applied.subList((int) Math.min(replayed, applied.size()), applied.size());
     }
 
-    /** Members that restart together must not seal each other's replay by asking for a snapshot. From any thread. */
+    /**
+     * Whether to refuse other members a snapshot after a replay. Otherwise members that restart together would make
+     * each other save a possibly wrong state. From any thread.
+     */
     public boolean withholdsState() {
         return clock.nanoTime() < withholdsUntil;
     }
 
-    /** A standalone node activates a new version at once, so that version must first show that it reads the log. */
+    /**
+     * Whether the log must be replayed as a test before the checkpoint is restored. A cluster's only member activates a
+     * new version at once, so that version must first prove that it can decode the log.
+     */
     boolean needsTrial() {
         return peers.members().isEmpty() && peers.activeVersion() < ownVersion;
     }
@@ -135,7 +150,7 @@ public final class ReplayGuard {
         if (rollout.isJoining() && applied != null) {
             rollout.replays(applied);
         }
-        // A new member's first entries may precede the level, of which it has not heard yet.
+        // A new member may not have received the entry that raises the feature level yet, so it uses its own level.
         if ((isNewMember() ? settings.levels().features() : peers.features()) < Levels.SHAPES) {
             return new Apply(entries.size());
         }
@@ -158,7 +173,7 @@ public final class ReplayGuard {
         return new Apply(entries.size());
     }
 
-    /** Null to apply a command, which follows {@code preceding} admitted entries. */
+    /** Decides on a command that follows {@code preceding} admitted entries. Returns null if it may be applied. */
     private @Nullable Decision decide(LogEntry entry, Bytes command, Levels levels, int preceding) {
         LoggedSchemas.Loss loss = schemas.lossOf(command, levels, isNewMember());
         boolean usesSnapshots = taker.replacesLog() || durability.isStateOnDisk();
@@ -192,7 +207,10 @@ public final class ReplayGuard {
         return null;
     }
 
-    /** A member that receives the log from its beginning cannot know the active version yet, and assumes its own. */
+    /**
+     * Whether entries with these levels were logged before the active version. A new member that receives the log from
+     * entry 1 does not know the active version yet, and assumes its own.
+     */
     private boolean precedesActiveVersion(Levels levels) {
         return (isNewMember() && !log.isCompacted(1))
                 ? levels.application() < ownVersion || schemas.hasStateChanged(levels)
@@ -213,7 +231,10 @@ public final class ReplayGuard {
         return fetchedFor > 0 && fetchedFor <= state.restoredIndex();
     }
 
-    /** With an empty capture, a snapshot would lose the state of this node, and at its next start that of the source. */
+    /**
+     * False if the state machine's capture is empty. Such a snapshot would erase this node's state, and the sender's
+     * state at its next start.
+     */
     private boolean areSnapshotsUsable() {
         return durability.isStateOnDisk() || taker.lastIndex() > 0 || taker.isWriting() || state.capturesContent();
     }
@@ -232,7 +253,7 @@ public final class ReplayGuard {
     private Fetch fetch(LogEntry entry, String reason, boolean isRequired) {
         LOG.info("{} fetches a snapshot instead of applying entry {}: {}", settings, entry.id(), reason);
         fetchedFor = entry.index();
-        // The other members may have the same objection, and then only the snapshots that they have stored.
+        // If this node cannot take a snapshot now, the others may not either, and can offer only stored snapshots.
         return new Fetch(isRequired, rollout.isJoining() && state.objectionToSnapshot() != null);
     }
 

@@ -148,7 +148,10 @@ final class SnapshotRestorer {
         return verified;
     }
 
-    /** Only {@code apply} can tell whether this version decodes a command. The checkpoint replaces the result. */
+    /**
+     * Applies the commands as a test, because only {@code apply} shows whether this version can decode them. The
+     * checkpoint overwrites the resulting state.
+     */
     private Optional<StateMachineException> tryCommandsUpTo(long last) {
         Consumer<LogEntry> trial = state.trial(settings.levels().application());
         long index = state.restoredIndex();
@@ -175,7 +178,7 @@ final class SnapshotRestorer {
         return Optional.empty();
     }
 
-    /** If this succeeds, the checkpoint stays for a corrected build. */
+    /** Returns to the state before a failed restore. If that works, the checkpoint is kept for a corrected build. */
     private void undoRestore(@Nullable Bytes initial) {
         try {
             if (initial != null) {
@@ -198,7 +201,7 @@ final class SnapshotRestorer {
         }
     }
 
-    /** A stop interrupts a restore, which says nothing about the checkpoint. */
+    /** Throws if the node has stopped, so that an interrupted restore is not blamed on the checkpoint. */
     private void requireRunning() {
         if (!lifecycle.isRunning()) {
             throw lifecycle.stopped();

@@ -21,14 +21,14 @@ public final class InitialStateDigest {
 
     private final ApplicationState application;
 
-    private final LocalSchemas shapes;
+    private final LocalSchemas schemas;
     private volatile Bytes digest = Bytes.EMPTY;
     private volatile long startIndex;
 
     @Inject
-    public InitialStateDigest(ApplicationState application, LocalSchemas shapes) {
+    public InitialStateDigest(ApplicationState application, LocalSchemas schemas) {
         this.application = application;
-        this.shapes = shapes;
+        this.schemas = schemas;
     }
 
     /** Continues with the digest that a state on disk has stored. */
@@ -46,30 +46,34 @@ public final class InitialStateDigest {
         startIndex = snapshotIndex;
         List<StateRows> listing = application.listingRows();
         if (listing.isEmpty() && mayCapture && !application.isOnDisk()) {
-            // Also written there: a state machine may not expect a restore or a snapshot while a capture is open.
+            // The capture is also written on the apply loop: a state machine may not expect a restore or a snapshot
+            // while a capture is open.
             apply.execute(() -> resume(encoded(() -> ofCaptures(snapshotIndex > 0))));
         } else if (!listing.isEmpty() && snapshotIndex == 0) {
             resume(encoded(() -> StateDigest.ofRows(listing)));
         }
     }
 
-    /** Written for this node's own version: only members of one version are compared. */
+    /** Digests captures encoded for this node's own version, because only members of equal version are compared. */
     private StateDigest ofCaptures(boolean isLater) throws IOException {
-        return shapes.ownScope().run(() -> StateDigest.ofCaptures(application.parts(), shapes.hashOfStates(), isLater));
+        return schemas.ownScope()
+                .run(() -> StateDigest.ofCaptures(application.parts(), schemas.hashOfStates(), isLater));
     }
 
-    /** A comparison must never stop a node. */
+    /** Encodes the digest, or returns no bytes if computing it fails: a comparison must never stop a node. */
     private static Bytes encoded(Callable<@Nullable StateDigest> summary) {
         try {
             StateDigest result = summary.call();
             return result == null ? Bytes.EMPTY : result.encode();
         } catch (Exception | AssertionError | LinkageError e) {
-            LOG.info("the first state is not compared with those of other members: {}", e.toString());
+            LOG.info("the initial state cannot be hashed, so it is not compared with other members: {}", e.toString());
             return Bytes.EMPTY;
         }
     }
 
-    /** The state is now that of the snapshot up to {@code index}. */
+    /**
+     * Discards the digest unless the restored snapshot, which ends at {@code index}, is the one the node started from.
+     */
     public void restored(long index) {
         if (index != startIndex) {
             forget();

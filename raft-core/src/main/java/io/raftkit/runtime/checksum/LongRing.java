@@ -30,12 +30,12 @@ final class LongRing {
         values[(int) (number & (values.length - 1))] = value;
     }
 
-    /** One of the values that are kept. */
+    /** The value with this number, which must still be in the ring. */
     long get(long number) {
         return values[(int) (number & (values.length - 1))];
     }
 
-    /** Lets the next value have any number. */
+    /** Empties the ring. The next value may have any number. */
     void clear() {
         first = -1;
     }

@@ -32,7 +32,7 @@ public final class RunChecksums {
 
     private static final int KEPT_RUNS = 8192;
 
-    /** On a host: 16 KiB for each group, and still the entries of a second at the highest rate. */
+    /** The smaller limit on a host: 16 KiB per group, which still covers one second at peak throughput. */
     private static final int KEPT_RUNS_ON_HOST = 2048;
 
     private static final int KEPT_ENTRIES = 1024;
@@ -87,7 +87,10 @@ public final class RunChecksums {
         }
     }
 
-    /** A comparison must never stop a node. The same code fails for the same result on every node. */
+    /**
+     * The part of a result to compare. If the application throws, every node falls back to the whole result: a
+     * comparison must never stop a node.
+     */
     private static Bytes comparedPart(StateMachine machine, Bytes command, Bytes result) {
         try {
             return Objects.requireNonNull(machine.comparedPart(command, result));
@@ -98,7 +101,7 @@ public final class RunChecksums {
 
     /**
      * Adds an event of the entry that is being applied, without the name of its state machine: during an upgrade, only
-     * some nodes may have wrapped that in {@code StateMachines}.
+     * some nodes may have wrapped the state machine in {@code StateMachines}.
      */
     public void addEvent(Bytes event) {
         if (isEnabled) {
@@ -134,7 +137,7 @@ public final class RunChecksums {
         }
     }
 
-    /** Forgets all checksums: the state is that after the entry at {@code index}, and was not reached by applying. */
+    /** Discards all checksums, because a snapshot that ends at {@code index} has replaced the state. */
     public void restored(long index) {
         firstWhole = startOfRun(index + RUN);
         lastApplied = index;

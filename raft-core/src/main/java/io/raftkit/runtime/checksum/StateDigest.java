@@ -12,10 +12,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A summary of a state that does not depend on the order of its rows, or of the bytes in a value or capture: hash tables
- * write equal content in different orders. The arithmetic is part of the protocol.
+ * A summary of a state that does not depend on the order of its rows, or of the bytes in a value or capture: hash
+ * tables write equal content in different orders. The arithmetic is part of the protocol.
  *
- * @param parts the number of state machines, plus a hash of their declared states' shapes; equal if comparable
+ * @param parts the number of state machines, plus a hash of their declared states' schemas; equal if comparable
  * @param size the number of rows, or of captured bytes
  */
 public record StateDigest(Kind kind, int parts, long size, long sum) {
@@ -27,7 +27,10 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         CAPTURE,
         /** A capture that is compressed or has back references, so that the order changes its bytes. */
         OPAQUE_CAPTURE,
-        /** A capture before the node restored its own snapshot. The program may have begun otherwise at first. */
+        /**
+         * A capture at a restart, before the node restored its snapshot. The state at the very first start may have
+         * been different.
+         */
         LATER_CAPTURE
     }
 
@@ -67,7 +70,7 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         private static final Set<Integer> OPAQUE =
                 Set.of(0xaced, 0x1f8b, 0x7801, 0x785e, 0x789c, 0x78da, 0x504b, 0x28b5, 0x0422);
 
-        /** They may follow a short header of the application. */
+        /** How many leading bytes are searched for those signatures, which may follow an application's header. */
         private static final int HEADER_BYTES = 16;
 
         private long start;
@@ -106,7 +109,7 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         return z ^ (z >>> 31);
     }
 
-    /** False if the two cannot be compared. */
+    /** Whether the digests show different states; false if they are not comparable. */
     public boolean differsFrom(StateDigest other) {
         if (parts != other.parts || (kind == Kind.ROWS) != (other.kind == Kind.ROWS)) {
             return false;
@@ -122,7 +125,10 @@ public record StateDigest(Kind kind, int parts, long size, long sum) {
         return kind == Kind.CAPTURE && other.kind == kind && Math.abs(size - other.size) <= ByteSum.HEADER_BYTES;
     }
 
-    /** A later capture may be empty because the program no longer loads the rows. */
+    /**
+     * Whether this state is less than half the size of the other. A capture at a restart does not count, because the
+     * program may load its initial rows only once.
+     */
     private boolean lacksDataOf(StateDigest other) {
         return kind != Kind.LATER_CAPTURE && other.size > 2 * size + ByteSum.HEADER_BYTES;
     }

@@ -1,4 +1,4 @@
-/** Internal: notices when the state machines of members give different results or events for the same entries. */
+/** Internal: computes checksums of results and events, and hashes of states, so that members can be compared. */
 @NullMarked
 package io.raftkit.runtime.checksum;
 

@@ -17,11 +17,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A suspected member asks the others for their checksums of the run with its first mismatch, until a majority of the
- * voters agrees with it or against it. A member that got this run in a snapshot has no checksum, so a copy has no vote.
+ * Lets a member that is suspected of divergence poll the others for their checksums of the first mismatching run, until
+ * a majority of voters agrees or disagrees with it. A member that skipped the run by a snapshot has no checksum, and
+ * therefore no vote.
  *
- * <p>A majority against the member must answer once more. A member that waits for this confirmation, or has had one,
- * confirms nothing itself. So at most a minority is ever marked, even if the verdicts of two leaders cross.
+ * <p>A disagreeing majority must confirm its answer in a second poll. A member that awaits or has received such a
+ * confirmation gives none to others. So at most a minority is marked as diverged, even if two leaders reach conflicting
+ * verdicts.
  */
 final class DivergenceVote {
     private static final int MAX_ROUNDS_OF_CONFIRMATION = 10;
@@ -102,7 +104,10 @@ final class DivergenceVote {
         return List.of();
     }
 
-    /** Whether a majority agrees with this member. That shows something only if another member differs in the run. */
+    /**
+     * Whether a majority agrees with this member. That clears the member only if another member reports a different
+     * checksum for the same run.
+     */
     boolean acquits() {
         List<NodeId> agreeing =
                 Stream.concat(Stream.of(difference.node()), membersWith(ours)).toList();

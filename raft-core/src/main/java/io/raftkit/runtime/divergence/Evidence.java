@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 /**
  * What the hashes of one {@link StateSurvey} prove about this node.
  *
- * <p>A member is a witness unless it got its state from another member at or after the first mismatch: a copy of a wrong
- * state agrees with its source, and proves nothing.
+ * <p>A member is a witness unless it got its state from another member at or after the first mismatch: a copy of a
+ * wrong state agrees with its source, and proves nothing.
  *
  * @param reports of this node and at least one other member, all with a hash of the same entry
  */
@@ -57,7 +57,9 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
         return againstDeclaredState(reportOf(self).version(), counts);
     }
 
-    /** The same among the members that run another application version. */
+    /**
+     * A majority of witnesses that run {@code version} and share a different declared state; empty if there is none.
+     */
     List<NodeId> againstDeclaredState(int version, Predicate<NodeId> counts) {
         return majority(version, counts.and(id -> own().differsExactlyFrom(hashOf(id))), StateHash::declared);
     }
@@ -68,7 +70,10 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
                 .anyMatch(id -> reportOf(id).version() == version && hashOf(id).declared() == own().declared());
     }
 
-    /** The same for the contents of the captures, which are proof only if they are repeatable. */
+    /**
+     * A majority of witnesses whose captures agree with each other but differ from this node's; empty if there is none.
+     * This proves a divergence only if captures are repeatable.
+     */
     List<NodeId> againstCapture(Predicate<NodeId> counts) {
         return majority(
                 reportOf(self).version(),
@@ -88,7 +93,10 @@ record Evidence(NodeId self, Configuration members, Map<NodeId, HashReport> repo
                 .orElse(List.of());
     }
 
-    /** A member with an earlier, unresolved difference does not, so that at most a minority is ever outvoted. */
+    /**
+     * Whether a member's hash may count against this node. A member with an earlier, unresolved difference is excluded,
+     * so that at most a minority is ever outvoted.
+     */
     private boolean mayAccuse(NodeId member) {
         ReplicaDifference ours = reportOf(self).difference();
         ReplicaDifference theirs = reportOf(member).difference();

@@ -26,12 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the leader's {@link InitialStateDigest} with those of its followers, on the apply loop. It only reports, and outvotes
- * no member: the one that has the rows is often the minority.
+ * Compares the leader's {@link InitialStateDigest} with those of its followers, on the apply loop. It only reports, and
+ * outvotes no member: the one that has the rows is often the minority.
  */
 @NodeScope
 final class InitialStateComparison {
-    /** No range of entries. Earlier releases answer it without checksums. */
+    /** Requests the initial digest, encoded as an empty range of entries. Earlier releases answer without checksums. */
     static final RequestChecksums REQUEST = new RequestChecksums(2, 0, null);
 
     private static final Logger LOG = LoggerFactory.getLogger(InitialStateComparison.class);
@@ -64,7 +64,9 @@ final class InitialStateComparison {
         return response.firstIndex() == REQUEST.firstIndex() && response.lastIndex() == REQUEST.lastIndex();
     }
 
-    /** Only rows prove a difference; one between captures is just a risk. From any thread. */
+    /**
+     * The members whose initial rows differ. Different captures are no proof, and only raise a risk. From any thread.
+     */
     List<ReplicaDifference> differences() {
         return differences;
     }
@@ -83,7 +85,7 @@ final class InitialStateComparison {
         report();
     }
 
-    /** Null if this node's first state is unknown. */
+    /** Null if this node's initial state is unknown. */
     @Nullable
     StateDigest ours() {
         return StateDigest.decode(own.digest());
@@ -130,7 +132,10 @@ final class InitialStateComparison {
                 .anyMatch(id -> found.own().differsInContentFrom(found.hashOf(id)));
     }
 
-    /** A leader does not pause to repeat its capture. If writes have prevented that, only another length counts. */
+    /**
+     * Resolves the doubtful followers by a survey's hashes. A leader does not pause writes to test whether its capture
+     * is repeatable; while that is unknown, captures count as different only if their lengths differ.
+     */
     void surveyed(Evidence found, StateHasher hasher) {
         for (NodeId id : found.reports().keySet()) {
             StateDigest first = doubtful.remove(id);

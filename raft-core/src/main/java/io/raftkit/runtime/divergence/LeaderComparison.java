@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The leader's side of the comparison, on the apply loop. In each round it asks each follower for the checksums that it
  * has not compared yet, so lost messages and lagging followers only delay it. After a {@link Mismatch}, it asks all
- * followers for that run alone, until it can name the minority.
+ * followers for that run alone, until it can identify the minority.
  *
- * <p>A member that was named is not compared again: it would differ in most later runs. If that is the leader, it
- * compares no checksums.
+ * <p>A member that was found to differ is not compared again: it would differ in most later runs. If that is the
+ * leader, it compares no checksums.
  */
 final class LeaderComparison {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderComparison.class);
@@ -38,10 +38,10 @@ final class LeaderComparison {
     interface Host {
         void ask(NodeId follower, RequestChecksums request);
 
-        /** Reports a verdict, which may name this node. */
+        /** Reports the members that were found to differ, which may include this node. */
         void found(List<ReplicaDifference> verdict);
 
-        /** Whether this node was named. */
+        /** Whether this node was found to differ. */
         boolean differs();
 
         Configuration members();
@@ -49,9 +49,9 @@ final class LeaderComparison {
 
     /** Whether a follower can be asked. */
     enum Reach {
-        /** It does not know the messages. */
+        /** The follower's release does not support checksum requests. */
         NEVER,
-        /** It is silent, and may return with an older version. */
+        /** The follower is not responding, and may restart with an older release. */
         LATER,
         NOW
     }
@@ -64,7 +64,7 @@ final class LeaderComparison {
         @Nullable
         ReplicaDifference difference;
 
-        /** Whether the follower has confirmed its difference. From then on, it decides when that ends. */
+        /** Whether the follower has acknowledged its difference. From then on, only the follower can clear it. */
         boolean isTold;
     }
 
@@ -105,7 +105,7 @@ final class LeaderComparison {
         }
     }
 
-    /** Begins a round with the present followers; there are none if this node does not lead. */
+    /** Starts a round with the current followers; there are none if this node does not lead. */
     void round(Map<NodeId, Reach> present) {
         followers.keySet().retainAll(present.keySet());
         present.forEach((id, reach) -> followers.computeIfAbsent(id, any -> new Follower()).reach = reach);
@@ -139,7 +139,7 @@ final class LeaderComparison {
                 host.ask(id, new RequestChecksums(mismatch.firstIndex, mismatch.lastIndex, null));
             }
         } else if (follower.comparedTo < target) {
-            // Possibly no entries: the answer still says whether an earlier leader has named the follower.
+            // The range may be empty: the response still shows whether an earlier leader found the follower to differ.
             long first = Math.max(startOfRun(follower.comparedTo + 1), own.firstKnown());
             host.ask(id, new RequestChecksums(first, target, null));
         }
@@ -166,7 +166,7 @@ final class LeaderComparison {
         }
     }
 
-    /** The checksum of the response's run with this number; results of another application version may differ. */
+    /** The checksum of one run in a response; unknown if the sender runs another application version. */
     long checksum(ChecksumsResponse response, int run) {
         boolean isComparable =
                 response.applicationVersion() == settings.levels().application() && run < response.runs();

@@ -15,7 +15,7 @@ final class Mismatch {
     /** The most members that a description lists on each side, so that it fits into a line and a message. */
     private static final int MAX_NAMES = 5;
 
-    /** Part of the protocol, because a difference has no field for it. */
+    /** Marks a verdict without a majority. Other members parse this text, so it must not change. */
     private static final String UNDECIDED = ", and no majority shows which is right";
 
     final long firstIndex;
@@ -27,7 +27,7 @@ final class Mismatch {
         this.lastIndex = lastIndex;
     }
 
-    /** Notes a member's checksum, which may be unknown. */
+    /** Records a member's checksum, which may be unknown. */
     void add(NodeId member, long checksum) {
         checksums.putIfAbsent(member, checksum);
     }
@@ -57,7 +57,7 @@ final class Mismatch {
                 .toList();
     }
 
-    /** Names the minority, or all that were compared if no checksum has a majority of their voters. */
+    /** Blames the minority, or all compared members if no checksum has a majority of the compared voters. */
     List<ReplicaDifference> verdict(Configuration members) {
         List<NodeId> compared = compared();
         List<NodeId> majority = largestGroup(members);
@@ -73,7 +73,7 @@ final class Mismatch {
         return name(minority, list(minority) + verb + list(majority) + where());
     }
 
-    /** Whether a verdict has named all that were compared. */
+    /** Whether the verdict blames all compared members, because no checksum had a majority. */
     static boolean isUndecided(ReplicaDifference difference) {
         return difference.description().endsWith(UNDECIDED);
     }

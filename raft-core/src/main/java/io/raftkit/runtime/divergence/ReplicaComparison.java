@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * Compares the {@link RunChecksums} of the members (ADR 0031): answers the leader, and lets a {@link LeaderComparison}
  * ask while this node leads. All of that runs on the apply loop, so that the checksums need no lock.
  *
- * <p>A node that was named tells that to each later leader, and {@link Suspicion} decides what follows.
+ * <p>A node that was found to differ reports that to each later leader, and {@link Suspicion} decides what follows.
  */
 @NodeScope
 public final class ReplicaComparison {
@@ -131,7 +131,7 @@ public final class ReplicaComparison {
                 .toList();
     }
 
-    /** Begins a round if one is due. On the raft loop, after each tick. */
+    /** Starts a round if one is due. On the raft loop, after each tick. */
     public void tick(RaftCore core, long now) {
         if (!takesPart() || now - roundAt < roundNanos) {
             return;
@@ -158,7 +158,7 @@ public final class ReplicaComparison {
         return settings.config().compareReplicas() && settings.levels().features() >= Levels.REVISED_RULES;
     }
 
-    /** Older versions would log each request as unknown. */
+    /** Whether a follower can be asked. Older releases are not, because they would log each request as unknown. */
     private Reach reach(RaftCore.Replica follower, int featuresInUse) {
         if (Math.max(featuresInUse, follower.levels().features()) < Levels.REVISED_RULES) {
             return Reach.NEVER;
@@ -175,7 +175,7 @@ public final class ReplicaComparison {
             }
             if (!request.equals(InitialStateComparison.REQUEST) || !takesPart()) {
                 peers.send(from, answer(request));
-            } else if (checksums.lastApplied() > 0) { // until then, a snapshot may replace the first state
+            } else if (checksums.lastApplied() > 0) { // until then, a snapshot may replace the initial state
                 firstStates.answer(from);
             }
         });
@@ -221,7 +221,7 @@ public final class ReplicaComparison {
         }
     }
 
-    /** Goes on with a suspicion that has outlasted a restart, and begins the check of a new version. */
+    /** Resumes a divergence check from before the restart, and starts the check of a new application version. */
     public void start() {
         if (suspicion.isOpen() || upgrade.isOpen()) {
             execute(() -> {});
@@ -262,7 +262,9 @@ public final class ReplicaComparison {
                 () -> execute(() -> isStepPending = false));
     }
 
-    /** The leader of a quiet group does not ask, so the members are told of each change. */
+    /**
+     * Sends each change of this node's difference to all members, because the leader of a quiet group does not poll.
+     */
     private void announce() {
         ReplicaDifference own = ownDifference();
         if (!Objects.equals(own, announced) && peers.features() >= Levels.REVISED_RULES) {
@@ -279,7 +281,9 @@ public final class ReplicaComparison {
         return own == null ? null : own.toSend();
     }
 
-    /** See {@code RaftNode.acceptState}. Forgets the checksums, which would show the same difference. From any thread. */
+    /**
+     * See {@code RaftNode.acceptState}. Forgets the checksums, which would show the same difference. From any thread.
+     */
     public void accept(CompletableFuture<Long> answer) {
         apply.execute(lifecycle.guard(() -> {
             try {
@@ -294,12 +298,13 @@ public final class ReplicaComparison {
                 execute(this::announce);
                 answer.complete(checksums.lastApplied());
             } catch (IOException | RuntimeException e) {
-                answer.completeExceptionally(new StorageException(settings + " cannot delete its mark: " + e, e));
+                answer.completeExceptionally(
+                        new StorageException(settings + " cannot delete its divergence marker: " + e, e));
             }
         }));
     }
 
-    /** Notes that the connection to a server was lost. From any thread. */
+    /** Records that the connection to a server was lost. From any thread. */
     public void disconnected(NodeId peer) {
         if (followers.containsKey(peer) || suspicion.isOpen() || upgrade.isOpen()) {
             offer(() -> {

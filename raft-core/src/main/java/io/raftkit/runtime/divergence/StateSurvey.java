@@ -20,7 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Collects the members' hashes of the state after one entry, and answers the surveys of other members. On the apply loop.
+ * Collects the members' hashes of the state after one entry, and answers the surveys of other members. On the apply
+ * loop.
  *
  * <pre>
  *   probe     learn which members can hash and have caught up, and how fast the log grows
@@ -36,7 +37,7 @@ final class StateSurvey {
     /** The longest backoff: about seven minutes with the default settings. */
     static final int MAX_PAUSE_HEARTBEATS = 4_096;
 
-    /** The longest backoff after a survey that has lacked a hash, apart from the rest that hashing needs. */
+    /** The longest backoff after a survey with a missing hash, not counting the hasher's own pause. */
     private static final int RETRY_HEARTBEATS = 50;
 
     /** The steps for which a survey waits while no member is hashing. */
@@ -91,7 +92,7 @@ final class StateSurvey {
         this.clock = loops.apply();
     }
 
-    /** Forgets the running survey and the backoff, because there is a new question. */
+    /** Discards the running survey and the backoff, so that a new comparison starts at once. */
     void restart() {
         index = HashReport.ONLY_ANSWER;
         heard.clear();
@@ -100,7 +101,7 @@ final class StateSurvey {
         dueAt = Long.MIN_VALUE;
     }
 
-    /** The member may return with other code or another state, and is then asked without a backoff. */
+    /** Lets the next survey skip the backoff when this member returns, since its code or state may have changed. */
     void disconnected(NodeId member) {
         asked.remove(member);
     }

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 final class Suspicion {
     private static final Logger LOG = LoggerFactory.getLogger(Suspicion.class);
 
-    /** A suspicion is reported after so many steps without evidence, and after the second number in any case. */
+    /** A suspicion is reported after this many steps without progress, and after {@link #MAX_STEPS} at the latest. */
     private static final int MAX_IDLE_STEPS = 25;
 
     private static final int MAX_STEPS = 3_000;
@@ -58,7 +58,10 @@ final class Suspicion {
     private final Inbox inbox;
     private final EventLoop clock;
 
-    /** Members that began with less data do not count: this node may have the only copy of that data. */
+    /**
+     * Whether each member started with less data than this node. Such members cannot outvote this node, which may hold
+     * the only copy of that data.
+     */
     private final Map<NodeId, Boolean> beganWithLess = new TreeMap<>();
 
     private @Nullable DivergenceVote vote;
@@ -66,7 +69,7 @@ final class Suspicion {
     private int steps;
     private int idleSteps;
 
-    /** Results that differ harmlessly go on doing so. So each further suspicion waits longer for its survey. */
+    /** The backoff before the next survey, in nanoseconds. It grows, because harmless differences tend to recur. */
     private long pause;
 
     private long pausedUntil = Long.MIN_VALUE;
@@ -93,7 +96,7 @@ final class Suspicion {
         this.clock = loops.apply();
     }
 
-    /** A leader has named this node. Returns whether that begins a suspicion. */
+    /** Handles a leader's report that this node differs. Returns false if a divergence is recorded already. */
     boolean begin(ReplicaDifference difference) {
         if (condition.now().divergence() != null) {
             return false;
@@ -145,7 +148,8 @@ final class Suspicion {
                     .filter(this::needsFirstStateOf)
                     .forEach(member -> peers.send(member, InitialStateComparison.REQUEST));
         }
-        // After equal states, results alone no longer make the node hand over, until a survey has failed.
+        // Once the states were found equal, different results start no vote, and so cause no leadership transfer, until
+        // a survey fails to clear this node.
         if (open.majority().isEmpty() && !open.isOutvoted() && (pause == 0 || open.isReported())) {
             vote = vote == null ? new DivergenceVote(checksums, peers, open.difference()) : vote;
             vote.round();
@@ -210,7 +214,7 @@ final class Suspicion {
         if (open == null || entryToSurvey() == 0 || found.own().index() < entryToSurvey()) {
             return;
         }
-        // A second member that goes wrong in the same way must not turn the majority around.
+        // An outvoted node is not cleared merely because a second member has diverged in the same way.
         if (found.provesEqual() && !(open.isOutvoted() && found.hasMismatchAmong(open.majority()))) {
             checksums.ignoreUpTo(found.own().index());
             pause = survey.nextPause(pause);
@@ -258,7 +262,7 @@ final class Suspicion {
             LOG.info("{} does not differ from the other members: {}", settings, reason);
         } catch (IOException e) {
             vote = null; // so that the voters are asked again
-            LOG.info("{} cannot delete the note on its state: {}", settings, e.toString());
+            LOG.info("{} cannot delete its divergence marker: {}", settings, e.toString());
         }
     }
 }

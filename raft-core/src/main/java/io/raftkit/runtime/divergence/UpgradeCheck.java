@@ -32,13 +32,13 @@ import org.slf4j.LoggerFactory;
 final class UpgradeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeCheck.class);
 
-    /** The node becomes ready after so many steps without evidence, and after the second number in any case. */
+    /** The node becomes ready after this many steps without progress, and after {@link #MAX_STEPS} at the latest. */
     private static final int MAX_IDLE_STEPS = 10;
 
     private static final int MAX_STEPS = 300;
 
     private final NodeSettings settings;
-    private final LocalSchemas shapes;
+    private final LocalSchemas schemas;
     private final Rollout rollout;
     private final RunChecksums checksums;
     private final StateSurvey survey;
@@ -57,7 +57,7 @@ final class UpgradeCheck {
     @Inject
     UpgradeCheck(
             NodeSettings settings,
-            LocalSchemas shapes,
+            LocalSchemas schemas,
             Rollout rollout,
             RunChecksums checksums,
             StateSurvey survey,
@@ -66,7 +66,7 @@ final class UpgradeCheck {
             Peers peers,
             NodeLoops loops) {
         this.settings = settings;
-        this.shapes = shapes;
+        this.schemas = schemas;
         this.rollout = rollout;
         this.checksums = checksums;
         this.survey = survey;
@@ -74,7 +74,7 @@ final class UpgradeCheck {
         this.condition = condition;
         this.peers = peers;
         this.clock = loops.apply();
-        this.isEnabled = hasher.isSupported() && !shapes.declaredStates().isEmpty();
+        this.isEnabled = hasher.isSupported() && !schemas.declaredStates().isEmpty();
     }
 
     /** Whether a comparison may be needed, now or later. From any thread. */
@@ -103,7 +103,7 @@ final class UpgradeCheck {
         List<NodeId> notUpgraded = peers.members().stream()
                 .filter(id -> active.equals(declared.members().get(id)))
                 .toList();
-        return schemasOfStates(active).equals(schemasOfStates(shapes.declaration()))
+        return schemasOfStates(active).equals(schemasOfStates(schemas.declaration()))
                 && Evidence.isMajority(notUpgraded, peers.configuration());
     }
 
@@ -157,7 +157,7 @@ final class UpgradeCheck {
         }
     }
 
-    /** The difference is known and accepted, so it would only be found again. */
+    /** Disables the check after a difference was accepted, because the check would only find it again. */
     void end() {
         isEnabled = false;
     }

@@ -1,4 +1,6 @@
-/** Internal: notices when members give different results, and lets hashes of their states decide whether they differ. */
+/**
+ * Internal: notices when members give different results, and lets hashes of their states decide whether they differ.
+ */
 @NullMarked
 package io.raftkit.runtime.divergence;
 

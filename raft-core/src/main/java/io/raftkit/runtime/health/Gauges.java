@@ -37,7 +37,7 @@ import java.util.Set;
 /** Reads {@link NodeGauges}. Values that belong to the raft loop are as of the last heartbeat. */
 @NodeScope
 public final class Gauges {
-    /** A voter that is silent or behind for this many election timeouts cannot stand in for another one. */
+    /** A voter that is silent or behind for this many election timeouts does not count towards fault tolerance. */
     private static final int TIMEOUTS_UNTIL_UNFIT = 2;
 
     private final RaftConfig config;
@@ -88,12 +88,12 @@ public final class Gauges {
         this.memberRisks = memberRisks;
     }
 
-    /** Notes entries that are appended to the log, on the raft loop. */
+    /** Records entries that are appended to the log, on the raft loop. */
     public void appended(List<LogEntry> entries) {
         growth.appended(entries);
     }
 
-    /** Notes that the log of a quiet group has not grown, so that the next entries do not look old. */
+    /** Records that the log of a quiet group has not grown, so that the next entries do not look old. */
     public void unchangedUntil(long now, long lastIndex) {
         growth.sample(now, lastIndex);
     }
@@ -116,7 +116,9 @@ public final class Gauges {
                         .toList());
     }
 
-    /** The last heartbeat of a quiet group may be long ago. Only the times have changed since. */
+    /**
+     * The followers as last measured. In a quiet group that may be long ago, so the durations are brought up to date.
+     */
     List<Follower> followers() {
         Measured last = measured;
         if (!quiet.isQuiet()) {

@@ -27,12 +27,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place that decides whether a node can serve clients, and names the cause if not. {@link ServiceProbe} finds
- * out whether it can, whatever the cause is; so a cause that is not listed here is still reported by its symptom.
+ * Decides whether a node can serve clients, and reports the cause if not. {@link ServiceProbe} detects stalls of any
+ * origin, so a fault with an unknown cause is still reported by its symptom.
  */
 @NodeScope
 public final class HealthCheck {
-    /** Members that are all connected elect a leader within so many election timeouts, if they can at all. */
+    /** Members that are all connected elect a leader within this many election timeouts, if they can at all. */
     private static final int MAX_TIMEOUTS_OF_AN_ELECTION = 10;
 
     /** A problem; a node with one that {@code stopsReads} is not ready. */
@@ -111,7 +111,7 @@ public final class HealthCheck {
                 .distinct()
                 .toList()
                 .forEach(description -> problems.add(new Problem(Cause.REPLICAS_DIFFER, false, description)));
-        // No cause: a stranger must change no probe, and no decision that depends on the cause.
+        // Cause.NONE, because a foreign cluster must not affect health probes or decisions that depend on the cause.
         otherClusters.risk().ifPresent(risk -> problems.add(new Problem(Cause.NONE, false, risk.description())));
         if (status.isLeader()) {
             members.goneHolders(status.configuration(), gauges::followers)
@@ -129,7 +129,7 @@ public final class HealthCheck {
         return availability.isSuperseded();
     }
 
-    /** Causes come before their effects: a hung disk before the leader that is missing because of it. */
+    /** Lists the problems with root causes first: for example, a hung disk before the resulting loss of the leader. */
     private List<Problem> problems(NodeStatus status, Stalls stalls, Duration withoutLeader) {
         List<Problem> problems = new ArrayList<>();
         boolean isStuck = isElectionStuck(withoutLeader);
@@ -176,8 +176,9 @@ public final class HealthCheck {
     }
 
     /**
-     * The last member to lose its data cannot learn that: the others know only that they have lost theirs. A connection
-     * between hosts shows nothing of the kind, because the other host may have no replica yet.
+     * Explains why connected members do not bootstrap. If they lost their data one after another, no member is left
+     * that could tell the last one so. On a host, a connection does not suggest this, because the other host may simply
+     * have no replica yet.
      */
     private Problem noClusterBegins() {
         if (settings.limits().isShared()) {
@@ -242,7 +243,9 @@ public final class HealthCheck {
         }
     }
 
-    /** What a node with a leader and without a known fault fails to do; null if it serves. */
+    /**
+     * Describes stalled reads or commits on a node that has a leader and no known fault; null if nothing is stalled.
+     */
     private @Nullable Problem symptom(NodeStatus status, Stalls stalls) {
         if (!stalls.reads().isZero()) {
             String what = "could not serve a linearizable read for " + text(stalls.reads()) + ": ";
@@ -251,8 +254,8 @@ public final class HealthCheck {
                     : problem(
                             Cause.NO_QUORUM,
                             true,
-                            what + "the leader " + status.leader() + " gets no messages from it or from a majority,"
-                                    + " or cannot commit");
+                            what + "the leader " + status.leader()
+                                    + " gets no messages from this node or from a majority," + " or cannot commit");
         }
         if (!stalls.commits().isZero()) {
             String what = "has waited " + text(stalls.commits()) + " for entries to be committed: no majority stores"
@@ -266,8 +269,9 @@ public final class HealthCheck {
         return new Problem(cause, stopsReads, settings + " " + what);
     }
 
-    private static String text(Duration time) {
-        return time.toSeconds() + " s";
+    /** Whole seconds, or milliseconds below one second, so that a short wait never reads as zero. */
+    static String text(Duration time) {
+        return time.toSeconds() > 0 ? time.toSeconds() + " s" : Math.max(1, time.toMillis()) + " ms";
     }
 
     private List<String> missing() {

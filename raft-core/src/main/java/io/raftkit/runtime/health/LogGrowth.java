@@ -40,7 +40,7 @@ final class LogGrowth {
         bytes += LogEntry.sizeBytes(entries);
     }
 
-    /** Notes the present length. Older samples are thinned out, so that they reach back as far as necessary. */
+    /** Records the current length. Older samples are thinned out, so that they reach back as far as necessary. */
     void sample(long now, long lastIndex) {
         while (!samples.isEmpty() && samples.get(samples.size() - 1).lastIndex() >= lastIndex) {
             samples.remove(samples.size() - 1);

@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
 @NodeScope
 public final class MemberRisks {
 
-    /** Longer than an ordinary restart. */
+    /** Election timeouts of silence after which a voter is reported as gone: longer than an ordinary restart. */
     private static final int TIMEOUTS_UNTIL_GONE = 60;
 
-    /** A new leader has heard the levels of all running members by then. */
+    /** Election timeouts before a held version is reported. A new leader knows all running members' levels by then. */
     private static final int TIMEOUTS_UNTIL_HELD = 10;
 
-    /** A rolling upgrade reaches its next member within this time. */
+    /** An upgrade counts as stuck if no further member is upgraded within this time. */
     private static final Duration UNTIL_STUCK = Duration.ofHours(1);
 
     /** The members that lack the highest feature level, and the highest application version, of any member. */
@@ -60,7 +60,7 @@ public final class MemberRisks {
         this.clock = loops.raft();
     }
 
-    /** Notes the levels and disks of the followers, of which only a leader has any. On the raft loop. */
+    /** Records the levels and disks of the followers, of which only a leader has any. On the raft loop. */
     void measure(Levels inUse, List<RaftCore.Replica> followers, long now) {
         long limit = timeouts(TIMEOUTS_UNTIL_GONE).toNanos();
         withHungDisk = followers.stream()
@@ -103,8 +103,8 @@ public final class MemberRisks {
                 risks.add(new Risk(
                         Risk.Kind.VOTER_GONE,
                         "the voter " + follower.id() + " has not answered its leader for "
-                                + follower.silence().toSeconds()
-                                + " s: start or replace it, and stop no other voter until then"));
+                                + HealthCheck.text(follower.silence())
+                                + ": start or replace it, and stop no other voter until then"));
             }
         }
         for (RaftCore.Replica follower : withHungDisk) {
@@ -112,8 +112,8 @@ public final class MemberRisks {
                 risks.add(new Risk(
                         Risk.Kind.VOTER_GONE,
                         "the voter " + follower.id() + " has written nothing to its log for "
-                                + Duration.ofNanos(follower.hungNanos()).toSeconds()
-                                + " s, because its disk hangs or is full: repair the disk or replace the voter, and"
+                                + HealthCheck.text(Duration.ofNanos(follower.hungNanos()))
+                                + ", because its disk hangs or is full: repair the disk or replace the voter, and"
                                 + " stop no other voter until then"));
             }
         }
@@ -133,7 +133,10 @@ public final class MemberRisks {
         return removesSpares ? rollout.awaited(status.configuration()) : List.of();
     }
 
-    /** Every member checks this, because the leader may be the one that lacks the setting. */
+    /**
+     * The risk that there are more voters than {@code keepVoters}. Every member checks this, because the leader may
+     * lack the setting.
+     */
     Optional<Risk> surplusVoters(Configuration configuration) {
         if (settings.memberPolicy().freePlaces(configuration) >= 0) {
             return Optional.empty();
@@ -145,7 +148,7 @@ public final class MemberRisks {
                         + ": give all members the same number, then remove the surplus voters and add them again"));
     }
 
-    /** Names the members without a vote that are gone, if the application's version waits for them alone. */
+    /** Describes the unresponsive non-voters, if only they block the activation of a new application version. */
     Optional<String> goneHolders(Configuration configuration, Supplier<List<NodeGauges.Follower>> followers) {
         Hold present = hold;
         if (present == null || present.holders().ofApplication().isEmpty()) {
@@ -167,10 +170,13 @@ public final class MemberRisks {
                         .allMatch(member -> settings.memberPolicy().isDispensable(member, configuration));
         return Optional.of("application version " + holders.highest().application() + " waits for the silent members "
                 + holders.ofApplication()
-                + (areRemoved ? ", which are removed after " + limit.toSeconds() + " s" : ": start or remove them"));
+                + (areRemoved ? ", which are removed after " + HealthCheck.text(limit) : ": start or remove them"));
     }
 
-    /** A member with {@code newestFeatures} answers like an earlier release, so only silence shows a stuck level. */
+    /**
+     * The risks for versions that cannot be activated yet. A feature level counts as stuck only if the blocking members
+     * are silent, because a deliberate {@code newestFeatures} limit looks the same as an older release.
+     */
     private List<Risk> held(Holders holders, Duration age, List<NodeGauges.Follower> followers) {
         List<Risk> risks = new ArrayList<>();
         if (!holders.ofFeatures().isEmpty()) {
@@ -202,8 +208,8 @@ public final class MemberRisks {
     private static Risk heldBy(List<NodeId> members, String version, boolean isStuck) {
         return new Risk(
                 isStuck ? Risk.Kind.UPGRADE_STUCK : Risk.Kind.VERSION_HELD,
-                version + " waits for the members " + members
-                        + ": to begin it, start each with a version and settings that support it, or remove it");
+                version + " waits for the members " + members + ": to activate it, start each"
+                        + " of these members with a version and settings that support it, or remove the member");
     }
 
     private Duration timeouts(int count) {

@@ -18,7 +18,7 @@ import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The one place that lists the risks of a node, as {@link HealthCheck} names the causes that stop its service. */
+/** Lists the risks of a node. Faults that already prevent service are reported by {@link HealthCheck}. */
 @NodeScope
 public final class RiskCheck {
 
@@ -71,7 +71,8 @@ public final class RiskCheck {
             risks.add(new Risk(Risk.Kind.REPLICAS_DIFFER, difference.description()));
         }
         if (comparison.hasFailed()) {
-            String what = " no longer compares its results with other members: mend the cause in its log, and restart";
+            String what = " no longer compares its results with other members:"
+                    + " fix the cause that it has logged, and restart it";
             risks.add(new Risk(Risk.Kind.OTHER, settings + what));
         }
         if (status.isLeader() && early.lifecycle().isRunning()) {

@@ -36,10 +36,13 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 @NodeScope
 public final class ServiceProbe {
-    /** A step is stalled if it has not finished within so many whole turns. */
+    /** A step is stalled if it has not finished within this many whole turns. */
     private static final int MAX_TURNS = 3;
 
-    /** The same for a commit of the state on disk, which writes much at once, unless it holds up the apply loop. */
+    /**
+     * The limit in turns for a commit of the state on disk, which writes much at once. {@link #MAX_TURNS} applies
+     * instead while the apply loop is stalled.
+     */
     private static final int MAX_STATE_TURNS = 10;
 
     /**
@@ -135,7 +138,7 @@ public final class ServiceProbe {
         return turnBegunAt + turnTime.toNanos() * host.timeoutFactor() - clock.nanoTime();
     }
 
-    /** Begins the next turn if it is due, and returns whether it was. */
+    /** Starts the next turn if it is due, and returns whether it was. */
     public synchronized boolean beginTurn(NodeStatus status) {
         if (untilNextTurn() > 0) {
             return false;
@@ -190,8 +193,8 @@ public final class ServiceProbe {
     }
 
     /**
-     * Continues after a pause, with a whole turn. If the leader's host has missed beats, the turn began with its last
-     * one: the group stays quiet for an election timeout after that, but could not have served.
+     * Starts a new turn after a pause. If the leader's host has missed heartbeats, the turn is backdated to its last
+     * heartbeat: the group stayed quiet since then, but could not have served requests.
      */
     public synchronized void resume(NodeStatus status) {
         long now = clock.nanoTime();
@@ -201,7 +204,7 @@ public final class ServiceProbe {
         turnBegunAt = silence > length / 2 ? now - Math.min(silence, length) : now;
     }
 
-    /** Notes that the leader has confirmed {@code index} for these reads, of which some may be probes. */
+    /** Records that the leader has confirmed {@code index} for these reads, of which some may be probes. */
     public void confirmed(List<RequestId> reads, long index) {
         for (RequestId read : reads) {
             long sentIn = read.number() - firstNumber;
@@ -217,12 +220,12 @@ public final class ServiceProbe {
         }
     }
 
-    /** Notes that the write {@code sequence} was passed to the log store. On the raft loop. */
+    /** Records that the write {@code sequence} was passed to the log store. On the raft loop. */
     public void writing(long sequence) {
         lastWrite = sequence;
     }
 
-    /** Notes that the write {@code sequence} and all before it are durable. */
+    /** Records that the write {@code sequence} and all before it are durable. */
     public void written(long sequence) {
         durableWrite.accumulateAndGet(sequence, Math::max);
     }
@@ -246,7 +249,10 @@ public final class ServiceProbe {
         return turn - leaderlessIn <= 1;
     }
 
-    /** The least time of a read. A quiet follower sends no probes, and beats keep it quiet however old they are. */
+    /**
+     * The round-trip time to the leader in turns, which is a lower bound for a read. A quiet follower needs this
+     * because it sends no probes, and even long-delayed host heartbeats keep it quiet.
+     */
     private long turnsToLeader(NodeStatus status) {
         NodeId leader = status.leader();
         long length = turnTime.toNanos() * host.timeoutFactor();

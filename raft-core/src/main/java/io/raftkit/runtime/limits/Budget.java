@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * host counts whole {@linkplain #SHARE shares} only: the first is guaranteed, and most changes touch no shared memory.
  */
 public final class Budget {
-    /** A queue may always hold less than so many bytes. */
+    /** The unit of accounting, in bytes. A queue below this size may grow even if the host's budget is exhausted. */
     public static final long SHARE = 4096;
 
     /** Keeps the count negative, whatever is added or removed after {@link #close}. */
@@ -22,7 +22,7 @@ public final class Budget {
     private final @Nullable SharedBudget host;
     private final AtomicLong used = new AtomicLong();
 
-    /** A budget that only counts, for a lone node. */
+    /** A budget that only counts, for a standalone node. */
     public Budget() {
         this(null);
     }
@@ -36,7 +36,7 @@ public final class Budget {
         return Math.max(0, used.get());
     }
 
-    /** Whether so many bytes may be added. The last addition may exceed the budget, so that a large one can pass. */
+    /** Whether this many bytes may be added. The last addition may exceed the budget, so that a large one can pass. */
     public boolean allows(long moreBytes) {
         return host == null || used() + moreBytes < SHARE || used() < host.free();
     }
@@ -71,7 +71,7 @@ public final class Budget {
         return Math.max(0, bytes) & -SHARE;
     }
 
-    /** Makes this the budget of a cache: {@code shrinkTo} drops all but so many bytes. Called on any thread. */
+    /** Makes this the budget of a cache: {@code shrinkTo} drops all but this many bytes. Called on any thread. */
     public void onShortage(LongConsumer shrinkTo) {
         if (host != null) {
             host.addCache(this, shrinkTo);

@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** One node's part of the limits of its host. They hold besides those of its {@code RaftConfig}. Thread-safe. */
+/** One node's share of its host's limits, which apply in addition to its {@code RaftConfig}. Thread-safe. */
 public final class NodeLimits {
-    /** For a lone node. */
+    /** For a standalone node. */
     public static final NodeLimits NONE = new NodeLimits(null);
 
     static final long VERIFIED_BYTES_PER_SECOND = 8 << 20;
 
-    /** A smaller piece counts as this much, for the access to its file. */
+    /** The minimum size charged for a verified piece, to cover the cost of accessing its file. */
     private static final long LEAST_VERIFIED_BYTES = 32 << 10;
 
     private final @Nullable SharedLimits host;
@@ -96,12 +96,12 @@ public final class NodeLimits {
         return fetching;
     }
 
-    /** Books bytes of a snapshot that is taken or fetched. Returns the nanoseconds until they may be transferred. */
+    /** Reserves bytes of a snapshot that is taken or fetched. Returns the nanoseconds until they may be transferred. */
     public long reserveSnapshotBytes(long bytes) {
         return host == null ? 0 : host.snapshotRate.reserve(bytes);
     }
 
-    /** Books bytes that were verified in the background. Returns the nanoseconds until the next piece. */
+    /** Reserves bytes that were verified in the background. Returns the nanoseconds until the next piece. */
     public long pauseAfterVerifying(long bytes) {
         long counted = Math.max(LEAST_VERIFIED_BYTES, bytes);
         return host == null

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One node's claim to one of its host's {@link Permits}. Thread-safe. */
 public final class Permit {
-    /** For a lone node, which never waits. */
+    /** For a standalone node, which never waits. */
     static final Permit ALWAYS = new Permit(null);
 
     private final @Nullable Permits host;
@@ -29,7 +29,7 @@ public final class Permit {
         return host == null || host.acquire(this, onTurn);
     }
 
-    /** Notes that the work goes on, after a pause of so many nanoseconds. */
+    /** Records that the work goes on, after a pause of this many nanoseconds. */
     public void progress(long pauseNanos) {
         if (host != null) {
             host.progress(this, pauseNanos);
@@ -43,7 +43,7 @@ public final class Permit {
         }
     }
 
-    /** Releases the permit for good. */
+    /** Releases the permit permanently. */
     void close() {
         if (host != null) {
             isClosed = true;

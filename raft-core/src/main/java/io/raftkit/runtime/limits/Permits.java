@@ -31,7 +31,7 @@ public final class Permits {
         this.clock = clock;
     }
 
-    /** The place of a further node. */
+    /** Creates the handle by which one node acquires a permit. */
     public Permit open() {
         return new Permit(this);
     }

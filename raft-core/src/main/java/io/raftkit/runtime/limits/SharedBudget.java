@@ -12,14 +12,14 @@ public final class SharedBudget {
     private final AtomicLong used = new AtomicLong();
     private final AtomicBoolean isReclaiming = new AtomicBoolean();
 
-    /** Guarded by itself. Ordered, so that simulations repeat. */
+    /** Guarded by itself. Ordered, so that simulations are deterministic. */
     private final Map<Budget, LongConsumer> caches = new LinkedHashMap<>();
 
     public SharedBudget(long maxBytes) {
         this.maxBytes = maxBytes;
     }
 
-    /** The budget of a further queue. */
+    /** Creates the budget of one queue. */
     public Budget open() {
         return new Budget(this);
     }

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The budgets and permits of a host. Each kind of queue has a budget of its own, so that none waits for bytes that
- * only its own progress would free: requests end only if messages can arrive. Thread-safe.
+ * The budgets and permits of a host. Each kind of queue has a budget of its own, to avoid deadlock: pending requests
+ * must not use up the space for the messages that would complete them. Thread-safe.
  */
 public final class SharedLimits {
     final SharedBudget requests;
@@ -39,7 +39,7 @@ public final class SharedLimits {
         this.maxInFlightBytes = limits.maxInFlightBytes();
     }
 
-    /** The limits of a further node. */
+    /** Creates the limits of one node. */
     public NodeLimits open() {
         return new NodeLimits(this);
     }

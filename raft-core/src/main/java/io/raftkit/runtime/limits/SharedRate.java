@@ -16,7 +16,7 @@ public final class SharedRate {
         this.freeAt = clock.nanoTime();
     }
 
-    /** Books a piece after those booked before. Returns the nanoseconds until it may start. */
+    /** Reserves a piece after those booked before. Returns the nanoseconds until it may start. */
     synchronized long reserve(long bytes) {
         long now = clock.nanoTime();
         long delay = Math.max(0, freeAt - now);

@@ -11,14 +11,14 @@ import java.util.Optional;
 
 /** How long a node that lists only itself listens for its former cluster before it begins a new one. */
 public final class BootstrapDelay {
-    /** For the handshake and the first message. */
+    /** The most time that is added to the redial interval, for the handshake and the first message. */
     private static final Duration MAX_MARGIN = Duration.ofMillis(500);
 
     private static final Duration MAX_REDIAL = Duration.ofSeconds(10);
 
     private BootstrapDelay() {}
 
-    /** No cluster can call an address such as port 0. */
+    /** The node's bootstrap policy. There is no delay if no former cluster could dial its address, as with port 0. */
     public static BootstrapPolicy founding(NodeSettings settings, Transport transport) {
         boolean listens = settings.others().isEmpty()
                 && settings.joinAs() == null
@@ -31,7 +31,9 @@ public final class BootstrapDelay {
                 redial.map(time -> min(time, MAX_REDIAL).plus(margin)).orElse(Duration.ZERO));
     }
 
-    /** Holds up the start of a lone node, so that the listening does not count against the first request's timeout. */
+    /**
+     * Blocks the start of a standalone node during the delay, so that the delay does not time out the first request.
+     */
     public static void await(NodeSettings settings, NodePorts ports, Peers peers) {
         Duration time = founding(settings, ports.transport()).listening();
         if (!time.isZero() && ports.hosting().equals(HostServices.LONE)) {

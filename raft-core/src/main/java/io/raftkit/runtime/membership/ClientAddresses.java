@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The addresses at which the members serve clients. They are not in the log, because they can change with each start
  * and no decision depends on them. Each member repeats its own to the others; one without an address sends nothing.
  *
- * <p>In a quiet group, a member repeats it once a minute, and in answer to one that repeats its own, as after a start.
+ * <p>In a quiet group, a member sends its address once a minute, and in reply to another member's address.
  */
 @NodeScope
 public final class ClientAddresses {
@@ -36,7 +36,7 @@ public final class ClientAddresses {
 
     private static final Duration QUIET_REPEAT = Duration.ofMinutes(1);
 
-    /** A node repeats a new address so often even in a quiet group, because messages may be lost. */
+    /** How often a new address is resent even in a quiet group, because messages may be lost. */
     private static final int REPEATS_OF_NEWS = 3;
 
     private final NodeId self;
@@ -128,7 +128,7 @@ public final class ClientAddresses {
         }
     }
 
-    /** An answer is not answered again, because the member that has asked has just sent its own. */
+    /** Replies with this node's address, unless it was sent recently. That keeps two members from replying forever. */
     private void answer() {
         isAsked.set(false);
         if (isPaused && hasNews.get()) {

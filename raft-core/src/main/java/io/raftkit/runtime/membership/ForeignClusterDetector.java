@@ -24,11 +24,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices servers of other clusters: those that take this node for their member, and those that its user has listed. It
- * only reports them, because a stranger must not be able to stop a cluster that has data. From any thread.
+ * Detects servers of other clusters (strangers) that treat this node as their member, or that the user has listed. They
+ * are only reported, because a stranger must not be able to stop a cluster that has data. From any thread.
  *
- * <p>The exception is a replica on a host, if one of its own members names a cluster that supersedes its own. It then
- * refuses clients, but stays in its cluster, so that it can be surveyed, backed up and set aside.
+ * <p>The exception is a replica on a host, if one of its own members now belongs to a cluster that supersedes the
+ * replica's. The replica then refuses clients, but stays in its cluster, so that it can be inspected, backed up and set
+ * aside.
  */
 @NodeScope
 public final class ForeignClusterDetector {
@@ -39,7 +40,7 @@ public final class ForeignClusterDetector {
     /** A stranger counts as gone after this time without a sign of it. */
     private static final Duration MEMORY = Duration.ofSeconds(30);
 
-    /** Has no effect in any release, but makes both transports compare their clusters. */
+    /** A message that every release ignores. Sending it makes both transports compare their cluster ids. */
     private static final Message GREETING = new Message.ReadIndexResponse(List.of(), Message.ReadIndexResponse.REFUSED);
 
     /** Asks a member to greet the others, since a follower talks only to its leader. Has no effect before 0.4.0. */
@@ -71,14 +72,17 @@ public final class ForeignClusterDetector {
         this.hasConnections = transport.redialTime().isPresent();
     }
 
-    /** Begins to greet the listed servers that are not members, to which nothing else would ever connect. */
+    /** Starts to greet the listed servers that are not members, to which nothing else would ever connect. */
     public void start() {
         if (hasConnections && !settings.others().isEmpty()) {
             raft.execute(lifecycle.guard(this::greetListed));
         }
     }
 
-    /** On a host only while the replica is alone, as after a restore: thousands of groups may list former hosts. */
+    /**
+     * Greets the listed non-members periodically. A replica on a host does so only while it is the only member, as
+     * after a restore, because thousands of groups may list former hosts.
+     */
     private void greetListed() {
         if (settings.limits().isShared() && !peers.members().isEmpty()) {
             return;
@@ -92,7 +96,7 @@ public final class ForeignClusterDetector {
         raft.schedule(GREETING_INTERVAL.toNanos(), lifecycle.guard(this::greetListed));
     }
 
-    /** A server has named its cluster; {@link ClusterId#NONE} if it has been emptied. */
+    /** Records a server's cluster id, which is {@link ClusterId#NONE} if the server has no data. */
     public void met(NodeId peer, ClusterId theirs) {
         ClusterId own = peers.cluster();
         if (own.equals(ClusterId.NONE) || theirs.equals(ClusterId.NONE) || theirs.equals(own)) {
@@ -119,14 +123,14 @@ public final class ForeignClusterDetector {
         return availability.isSuperseded();
     }
 
-    /** Seeks its own proof if a member of this cluster has found it superseded. */
+    /** Greets all members when one of them reports that this cluster is superseded, to verify that report. */
     public void onReadIndex(Message.ReadIndex message) {
         if (message.equals(CALL_TO_GREET) && settings.limits().isShared()) {
             peers.members().forEach(member -> peers.send(member, GREETING));
         }
     }
 
-    /** Returns whether an answer is due. */
+    /** Records the stranger, and returns whether it is time to greet it. */
     private synchronized boolean note(NodeId peer, ClusterId theirs) {
         long now = raft.nanoTime();
         strangers.values().removeIf(this::isGone);

@@ -29,7 +29,7 @@ public final class JoinRequests {
     private final Peers peers;
     private final EventReporter events;
 
-    /** The refusals that were logged: each is repeated with the next request. */
+    /** The refusals that were logged already. A refused server keeps retrying, which must not flood the log. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     @Inject
@@ -68,7 +68,10 @@ public final class JoinRequests {
         return objection.isEmpty();
     }
 
-    /** A server that an administrator has added is a member, and the first to connect with its id takes its place. */
+    /**
+     * The reason to refuse a join request, if any. A member that an administrator has added needs no admission: the
+     * first server to connect with its id becomes that member.
+     */
     private Optional<String> objection(Message.Join join) {
         Member applicant = join.applicant();
         if (!peers.isMember(applicant.id())) {

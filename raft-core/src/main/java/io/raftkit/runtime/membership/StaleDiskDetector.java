@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 @NodeScope
 public final class StaleDiskDetector {
 
-    /** Responses of a former incarnation may arrive late, but do not keep arriving for so many election timeouts. */
+    /**
+     * Election timeouts for which a former incarnation must keep responding before it is notified. This rules out
+     * responses that were merely delayed.
+     */
     private static final int TIMEOUTS_UNTIL_NOTICE = 2;
 
     private record Sighting(Incarnation incarnation, long since) {}
@@ -81,7 +84,7 @@ public final class StaleDiskDetector {
         }
     }
 
-    /** Nonces begin below 2^62, and grow by one. */
+    /** An echo that identifies the incarnation and cannot be a nonce: nonces start below 2^62 and grow by one. */
     private static long echoFor(Incarnation stale) {
         return (3L << 61) | (stale.value().getLeastSignificantBits() & Long.MAX_VALUE);
     }

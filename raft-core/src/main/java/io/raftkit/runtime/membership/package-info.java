@@ -1,4 +1,4 @@
-/** Internal: servers that join, other clusters that call, and the addresses of members. */
+/** Internal: join requests, detection of foreign clusters and stale disks, and the client addresses of members. */
 @NullMarked
 package io.raftkit.runtime.membership;
 

@@ -12,7 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ActiveVersions {
     private final Map<Integer, Integer> byOwnVersion = new ConcurrentHashMap<>();
 
-    /** Ignores a group that has no levels yet, and the old configurations that a joining replica receives. */
+    /**
+     * Records a group's active version, unless it has none yet or the configuration predates this replica's joining.
+     */
     public void record(NodeSettings node, Configuration configuration) {
         Levels active = configuration.levels();
         if (isHeldOnHost(node) && !active.equals(Levels.NONE) && configuration.concerns(node.self())) {
@@ -26,7 +28,7 @@ public final class ActiveVersions {
         return byOwnVersion.getOrDefault(own, own);
     }
 
-    /** Standalone nodes all have {@link HostServices#LONE}, and must not affect each other. */
+    /** Excludes standalone nodes, which share {@link HostServices#LONE} and must not affect each other. */
     private static boolean isHeldOnHost(NodeSettings node) {
         return node.holdsVersion() && node.limits().isShared();
     }

@@ -90,7 +90,7 @@ public final class Availability {
         isRemoved = true;
     }
 
-    /** Lasts until the node stops: the silence of the successor must not revive the old cluster. */
+    /** Marks the cluster as superseded until the node stops, even if the successor becomes unreachable. */
     public void superseded(ClusterId successor, NodeId member) {
         supersession = settings + " does not serve: its cluster is superseded by the recovered or restored cluster "
                 + successor + " on " + member + ". Ask that host" + afterRemoval();
@@ -135,7 +135,7 @@ public final class Availability {
         return stateCommitsBegun.get();
     }
 
-    /** The number of those that have succeeded or failed. */
+    /** The number of commits of the state on disk that have succeeded or failed. */
     public long stateCommitsEnded() {
         return stateCommitsEnded;
     }
@@ -221,7 +221,8 @@ public final class Availability {
             return settings + " may not join: " + refused;
         }
         if (settings.joinAs() == null && settings.members().size() == 1) {
-            return settings + " is new, and begins a cluster unless a former one calls it within a few seconds";
+            return settings
+                    + " is new, and bootstraps a cluster unless its former cluster connects to it within a few seconds";
         }
         return settings.joinAs() == null
                 ? settings + " is new, and the first election waits until all of " + settings.members()
@@ -233,7 +234,7 @@ public final class Availability {
         return settings.limits().isShared() ? ", and run 'raftkit host clean " + settings.self() + "'" : "";
     }
 
-    /** The directory of a host has other groups, so it must not be emptied. */
+    /** The advice after a lost majority. A host's directory must not be emptied, because it holds other groups too. */
     private String afterLostMajority() {
         return settings.limits().isShared()
                 ? "run 'raftkit recover --group " + settings.group() + "' on a host that still has data, or remove the"

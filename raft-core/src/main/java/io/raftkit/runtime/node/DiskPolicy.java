@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * Compacts the log when its store asks for that, and lets a leader with a full disk hand over its leadership.
  */
 public final class DiskPolicy implements DiskListener {
-    /** A leader that is elected again while its disk is still full keeps leading for so many reports of that. */
+    /** A leader that is elected again while its disk is still full keeps leading for this many reports of that. */
     private static final int MIN_REPORTS_BETWEEN_HANDOVERS = 16;
 
     private final Availability availability;
@@ -90,7 +90,7 @@ public final class DiskPolicy implements DiskListener {
 
     @Override
     public void unreadable() {
-        compact.accept("old entries are damaged");
+        compact.accept("old entries are corrupt");
     }
 
     @Override

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports each event of a node to all that it concerns, in this order: the node's {@link Availability}, the log, the
- * observer and the listener. So a listener that sends a request finds the event in force. From any thread.
+ * observer and the listener. So a listener that sends a request already sees the effect of the event. From any thread.
  */
 public final class EventReporter implements RiskSource {
     private static final Logger LOG = LoggerFactory.getLogger(EventReporter.class);
@@ -173,14 +173,15 @@ public final class EventReporter implements RiskSource {
         callListener(() -> listener.membersDiffer(differences));
     }
 
-    /** Reports how the first members that this node was given differ from those of others; empty if they agree. */
+    /** Reports how the initial members that this node was given differ from those of others; empty if they agree. */
     public void membersDiffer(List<String> differences) {
         if (differences.isEmpty()) {
             availability.obstacleGone();
             LOG.info("{}: all members have the same list of members now", settings);
         } else {
             String obstacle = "no cluster can begin, because its members were given different lists: "
-                    + String.join("; ", differences) + ". Correct the lists, and restart the nodes that have another";
+                    + String.join("; ", differences)
+                    + ". Correct the lists, and restart the nodes whose list was wrong";
             availability.obstacleFound(obstacle);
             LOG.error("{}: {}", settings, obstacle);
         }
@@ -225,10 +226,10 @@ public final class EventReporter implements RiskSource {
         return Optional.ofNullable(newIncarnations.get(member));
     }
 
-    /** Reports the members that one comparison has named. They share a description. */
+    /** Reports the members that one comparison found to differ. They share a description. */
     public void replicasDiffer(List<ReplicaDifference> differences) {
         LOG.info(
-                "{}: {}. Health and risks report it unless the states turn out to be equal",
+                "{}: {}. This will appear in the node's health and risks unless the states turn out to be equal",
                 settings,
                 differences.get(0).description());
         differences.forEach(difference -> callListener(() -> listener.replicaDiffers(difference)));
@@ -340,7 +341,7 @@ public final class EventReporter implements RiskSource {
         List<Risk> risks = new ArrayList<>(snapshotFailures.risks());
         Runnable call = heldUpCall;
         if (call != null && call.equals(runningCall)) {
-            String what = " gives its listener no events, because a call has not returned. The log has its stack";
+            String what = " gives its listener no events, because a call has not returned. See the logged stack trace";
             risks.add(new Risk(Risk.Kind.OTHER, settings + what));
         }
         return risks;

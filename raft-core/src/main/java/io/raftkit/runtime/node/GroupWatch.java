@@ -5,7 +5,7 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.NodeStatus;
 import io.raftkit.model.RaftConfig;
 
-/** One node's part in its host's watch on other hosts. The defaults are those of a lone node. From any thread. */
+/** Connects one node to its host's monitoring of other hosts. The defaults suit a standalone node. From any thread. */
 public interface GroupWatch {
     GroupWatch LONE = new GroupWatch() {};
 
@@ -18,27 +18,27 @@ public interface GroupWatch {
         void hostRestarted(NodeId host);
     }
 
-    /** The beats for the core of a group with these settings. */
+    /** The host heartbeats as seen by the core of a group with these settings. */
     default HostHeartbeats beats(RaftConfig ofGroup) {
         return HostHeartbeats.NONE;
     }
 
-    /** Reports changes from now on, and at once the hosts that beat. */
+    /** Reports the hosts that are sending heartbeats now, and all later changes. */
     default void start(Listener listener) {}
 
-    /** Ends this node's part. May be called more than once. */
+    /** Unregisters this node. May be called more than once. */
     default void stop() {}
 
-    /** Notes whether the node waits for a write to its log. */
+    /** Records whether the node waits for a write to its log. */
     default void writing(boolean isWriting) {}
 
-    /** Notes that a write to its log has become durable. */
+    /** Records that a write to its log has become durable. */
     default void written() {}
 
-    /** Notes a change of role, term or leader, for the host's summary. */
+    /** Records a change of role, term or leader, for the host's summary. */
     default void roleChanged(NodeStatus status) {}
 
-    /** Whether a line that many groups may write at once gets its own level, or only DEBUG. */
+    /** Whether to log a line at its normal level. False means DEBUG, because many groups are logging at once. */
     default boolean mayLog() {
         return true;
     }

@@ -39,13 +39,16 @@ public final class Inbox {
      */
     private static final long ROOM_FOR_SMALL_MESSAGES = 64 << 10;
 
-    /** Proposals of this size together do not linger: writing them takes longer than the sync. */
+    /** A batch of this size is not delayed for further proposals: writing it takes longer than the sync. */
     private static final long MAX_LINGERING_BYTES = 128 << 10;
 
-    /** Reads linger for the time of proposals divided by this number, because they wait for no sync. */
+    /** The linger time of reads is that of proposals divided by this number, because reads need no sync. */
     private static final int READ_LINGER_DIVISOR = 3;
 
-    /** About a round of replication on a host whose raft loop is busy, and microseconds on one that is not. */
+    /**
+     * How often proposals may yield to other tasks of the raft loop. This takes about one replication round on a busy
+     * host, and microseconds on an idle host.
+     */
     private static final int MAX_YIELDED_TURNS = 8;
 
     private final Queue<Input> inputs = new ConcurrentLinkedQueue<>();
@@ -146,12 +149,14 @@ public final class Inbox {
         }
     }
 
-    /** Notes that so many proposals are about to be answered: the next batch may {@linkplain Linger wait} for more. */
+    /**
+     * Records that this many proposals are about to be answered: the next batch may {@linkplain Linger wait} for more.
+     */
     public void answeringProposals(int count) {
         proposalLinger.answering(count);
     }
 
-    /** The same for reads that a quorum has confirmed. */
+    /** Like {@link #answeringProposals}, for reads that a quorum has confirmed. */
     public void answeringReads(int count) {
         readLinger.answering(count);
     }
@@ -188,7 +193,7 @@ public final class Inbox {
         }
     }
 
-    /** Notes that a read has joined a batch that waits here for a quorum. */
+    /** Records that a read has joined a batch that waits here for a quorum. */
     public void readJoined() {
         if (readLinger.arrived()) {
             wake();
@@ -213,14 +218,14 @@ public final class Inbox {
         }
     }
 
-    /** Notes whether this node leads and has entries that are not committed. On the raft loop. */
+    /** Records whether this node leads and has entries that are not committed. On the raft loop. */
     public void replicating(boolean isReplicatingNow) {
         isReplicating = isReplicatingNow;
     }
 
     /**
      * Puts the drain behind the other tasks of the raft loop, and returns true, if only proposals are pending and they
-     * can wait. Busy groups that each send what has arrived in one turn would spend the host's time on tiny batches.
+     * can wait. Without this delay, many busy groups would waste the host's processor time on tiny batches.
      */
     public boolean yieldsTurn() {
         boolean yields =
@@ -282,7 +287,7 @@ public final class Inbox {
         return taken;
     }
 
-    /** As many as fit into one batch of entries, which is also one message if they are forwarded. */
+    /** Removes as many proposals as fit into one batch of entries, or into one message if they are forwarded. */
     private List<Proposal> takeProposals() {
         synchronized (proposalLock) {
             takenSince = waitingSince;

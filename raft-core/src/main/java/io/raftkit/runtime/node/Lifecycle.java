@@ -38,7 +38,7 @@ public final class Lifecycle {
         closed = true;
     }
 
-    /** Stops the node for good. Later failures are ignored. A store's future may have wrapped the cause. */
+    /** Stops the node permanently. Later failures are ignored. A store's future may have wrapped the cause. */
     public void fail(Throwable reported) {
         Throwable cause =
                 reported instanceof CompletionException && reported.getCause() != null ? reported.getCause() : reported;

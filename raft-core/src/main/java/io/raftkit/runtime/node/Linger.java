@@ -10,7 +10,7 @@ import io.raftkit.spi.EventLoop;
  * requests do not arrive in time, the clients do not work in this way, and the next batches are not delayed.
  *
  * <p>Many remote clients need longer, because each answer and each request is a system call. So a wait stretches with
- * the number of answers, as long as {@link LingerTuner} show a gain. Thread-safe.
+ * the number of answers, as long as {@link LingerTuner} measures a gain. Thread-safe.
  */
 final class Linger {
     /** A batch of this size is large enough: the fixed costs no longer matter. */
@@ -22,7 +22,7 @@ final class Linger {
     /** A stretched wait may take this time for each answer. */
     private static final long NANOS_PER_ANSWER = 100_000;
 
-    private final LingerTuner trials = new LingerTuner();
+    private final LingerTuner tuner = new LingerTuner();
     private final EventLoop raft;
     private final long usualNanos;
     private final long maxNanos;
@@ -50,14 +50,14 @@ final class Linger {
         this.onTimeout = onTimeout;
     }
 
-    /** Notes that so many requests are about to be answered. */
+    /** Records that this many requests are about to be answered. */
     synchronized void answering(int requests) {
         if (maxNanos == 0 || requests == 0) {
             return;
         }
         long now = raft.nanoTime();
         expire(now);
-        boolean stretches = trials.stretchesAfter(requests, now);
+        boolean stretches = tuner.stretchesAfter(requests, now);
         if (pause > 0) {
             pause--;
             return;

@@ -4,23 +4,25 @@ package io.raftkit.runtime.node;
  * Finds out by trial whether a longer {@link Linger} lets the node answer more requests.
  *
  * <p>It does if clients wait for their answers and processor time is short. It only adds latency if requests arrive
- * independently, and it lets one slow client set the pace for all. A node cannot see which is the case. So it tries the
- * other way for one period, and compares the rate with that of the period before. Each result that agrees with the
- * earlier ones doubles the time until the next trial. Not thread-safe.
+ * independently, and it lets one slow client set the pace for all. A node cannot see which is the case. So it switches
+ * between the long and the short linger for one period, and compares the rate with that of the period before. Each
+ * result that agrees with the earlier ones doubles the time until the next trial. Not thread-safe.
  */
 final class LingerTuner {
     private static final long PERIOD_NANOS = 100_000_000;
 
-    /** Stretching must raise the rate by this factor, which is rarely chance. */
+    /** The longer linger must raise the throughput by this factor, which noise rarely does. */
     private static final double MIN_GAIN = 1.1;
 
-    /** Stretching that has begun to do harm is noticed after 16 periods. */
+    /** Bounds the time between trials to 16 periods while the longer linger is in use. */
     private static final int MAX_SCORE = 4;
 
-    /** Useless stretching takes one period in 129, which keeps it out of the 99th percentile. */
+    /**
+     * While the longer linger does not help, it is tried in one period of 129, too rarely to affect the p99 latency.
+     */
     private static final int MIN_SCORE = -7;
 
-    /** Positive if stretching has been better. */
+    /** Positive if the longer linger has performed better. */
     private int score;
 
     /** 0 during a trial. */

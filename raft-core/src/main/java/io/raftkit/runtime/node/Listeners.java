@@ -39,7 +39,7 @@ public final class Listeners implements InvocationHandler {
         return isInherited(listener, event);
     }
 
-    /** Whether {@code target} has left the method with this name to the interface of RaftKit that declares it. */
+    /** Whether {@code target} inherits RaftKit's default implementation of the method with this name. */
     static boolean isInherited(NodeListener target, String name) {
         try {
             return Stream.of(target.getClass().getMethods())

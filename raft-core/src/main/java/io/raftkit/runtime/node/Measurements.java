@@ -36,7 +36,7 @@ public final class Measurements {
         }
     }
 
-    /** Reports the present role and configuration. */
+    /** Reports the current role and configuration. */
     public void reportPresent(NodeStatus status) {
         report(each -> each.roleChanged(status));
         report(each -> each.configurationChanged(status.configuration()));

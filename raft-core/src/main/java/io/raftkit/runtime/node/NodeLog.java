@@ -41,7 +41,10 @@ public final class NodeLog {
         return written;
     }
 
-    /** Asked after the raft loop has ended. Writes complete in order, and none succeeds after a failure. */
+    /**
+     * Called after the raft loop has ended. Checking the last write is enough, because writes complete in order and
+     * none succeeds after a failure.
+     */
     public boolean areAllWritesDurable() {
         CompletableFuture<Void> last = lastWrite.toCompletableFuture();
         return last.isDone() && !last.isCompletedExceptionally();

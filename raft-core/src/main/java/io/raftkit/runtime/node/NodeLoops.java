@@ -53,8 +53,8 @@ public final class NodeLoops {
     }
 
     /**
-     * Sends and receives snapshots, and reads entries that are no longer on the heap. Each task is short. Also runs
-     * the timers of sessions. Futures that have timed out are failed apart from it, because their callbacks may block.
+     * Sends and receives snapshots, and reads entries that are no longer on the heap. Each task is short. Also runs the
+     * timers of sessions. Futures that have timed out are failed on another thread, because their callbacks may block.
      */
     public EventLoop bulk() {
         return bulk;

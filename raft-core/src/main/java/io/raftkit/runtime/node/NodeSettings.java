@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param levels the levels that this node supports
  * @param outvoting the evidence on which a majority outvotes it
  * @param limits its part of the limits of its host
- * @param neverBootstraps whether it begins no cluster with empty stores
+ * @param neverBootstraps whether it bootstraps no cluster with empty stores
  * @param holdsVersion whether a new version of the application waits for an operator
  * @param memberPolicy how it replaces and removes silent members while it leads
  * @param checkpointTimeout how long a clean stop may take to save the state; zero for no checkpoints
@@ -64,7 +64,7 @@ public record NodeSettings(
         }
     }
 
-    /** The settings of a node that may begin a cluster, without the limits of a host. */
+    /** The settings of a node that may bootstrap a cluster, without the limits of a host. */
     public NodeSettings(
             GroupId group,
             NodeId self,

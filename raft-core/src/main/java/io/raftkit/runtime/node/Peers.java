@@ -29,7 +29,7 @@ public final class Peers {
     private final NodeSettings settings;
     private final CompletableFuture<Void> configured = new CompletableFuture<>();
 
-    /** Servers that were members or were named, the latest last. Used on the raft loop once that runs. */
+    /** Current members, former members and other known servers, the latest last. Used on the raft loop once it runs. */
     private final Map<NodeId, Endpoint> known = new LinkedHashMap<>();
 
     private volatile ClusterId cluster = ClusterId.NONE;
@@ -47,7 +47,7 @@ public final class Peers {
         transport.send(to, new Envelope(settings.group(), cluster, message));
     }
 
-    /** The other members, in the configuration in force or as the user has named them. From any thread. */
+    /** The other members, in the current configuration or as the user has named them. From any thread. */
     public List<NodeId> members() {
         List<Endpoint> members = configuration.endpoints();
         return (members.isEmpty() ? settings.members() : members)
@@ -57,17 +57,17 @@ public final class Peers {
                         .toList();
     }
 
-    /** The configuration in force. From any thread. */
+    /** The current configuration. From any thread. */
     public Configuration configuration() {
         return configuration;
     }
 
-    /** The feature level of the configuration in force. From any thread. */
+    /** The feature level of the current configuration. From any thread. */
     public int features() {
         return configuration.levels().features();
     }
 
-    /** The application version of that configuration. From any thread. */
+    /** The application version of the current configuration. From any thread. */
     public int activeVersion() {
         return configuration.levels().application();
     }
@@ -136,18 +136,18 @@ public final class Peers {
                 .forEach(known::remove);
     }
 
-    /** Makes it possible to send to servers that are not in the configuration in force, as to former members. */
+    /** Makes it possible to send to servers that are not in the current configuration, as to former members. */
     public void discovered(List<Endpoint> servers) {
         servers.forEach(server -> known.put(server.id(), server));
         reconfigured(configuration);
     }
 
-    /** Whether the server is in the configuration in force. From any thread. */
+    /** Whether the server is in the current configuration. From any thread. */
     public boolean isMember(NodeId id) {
         return configuration.concerns(id);
     }
 
-    /** Whether the server is in the configuration in force with this incarnation, as far as that is known. */
+    /** Whether the server is in the current configuration with this incarnation, as far as that is known. */
     public boolean isMember(NodeId id, Incarnation incarnation) {
         return configuration.isOf(id, incarnation);
     }

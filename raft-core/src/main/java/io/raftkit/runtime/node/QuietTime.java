@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Lets the periodic tasks of a node pause while its group is quiet. They then have no timers: they run when the group
- * wakes, and otherwise with its slow heartbeat. A lone node is never quiet. On the raft loop, unless stated.
+ * wakes, and otherwise with its slow heartbeat. A standalone node is never quiet. On the raft loop, unless stated.
  */
 @NodeScope
 public final class QuietTime {
@@ -20,7 +20,7 @@ public final class QuietTime {
     @Inject
     public QuietTime(NodeLoops loops, NodeSettings settings) {
         this.raft = loops.raft();
-        this.minInterval = settings.config().electionTimeout().toNanos() / 2; // not for each answer to a mark
+        this.minInterval = settings.config().electionTimeout().toNanos() / 2; // skips bursts of responses
     }
 
     /** Whether the core was quiet after its latest step. From any thread. */
@@ -33,7 +33,7 @@ public final class QuietTime {
         paused.add(task);
     }
 
-    /** Notes the state of the core after its steps. */
+    /** Records the state of the core after its steps. */
     public void stepped(boolean isQuietNow) {
         if (isQuietNow && !isQuiet) {
             isQuiet = true;

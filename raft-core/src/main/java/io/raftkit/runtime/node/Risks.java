@@ -24,7 +24,7 @@ public final class Risks {
         bySubject.remove(subject);
     }
 
-    /** The oldest comes first. */
+    /** The current risks, oldest first. */
     public synchronized List<Risk> present() {
         return List.copyOf(bySubject.values());
     }

@@ -36,7 +36,7 @@ final class SnapshotFailures implements RiskSource {
         failures.put(activity, new Failure(cause.toString(), last == null ? 1 : last.count() + 1, clock.nanoTime()));
     }
 
-    /** An attempt may take long, and fail again at its end. */
+    /** Keeps the risk alive while a retry makes progress, because a long attempt may still fail at its end. */
     synchronized void progressed(SnapshotProgress progress) {
         Failure last = present(progress.activity());
         if (progress.activity() == Activity.SENDING && progress.doneBytes() == progress.totalBytes()) {
@@ -76,7 +76,7 @@ final class SnapshotFailures implements RiskSource {
         return switch (activity) {
             case TAKING ->
                 "could not take its last snapshot: " + cause + ". Backups, new members and a short log need"
-                        + " snapshots: mend the cause, then run 'raftkit snapshot take' there";
+                        + " snapshots: fix the cause, then run 'raftkit snapshot take' there";
             case SENDING ->
                 "cannot send a snapshot that another member needs: " + cause
                         + ". Check its snapshot store, or transfer the leadership";

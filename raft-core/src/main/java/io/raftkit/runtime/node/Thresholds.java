@@ -1,4 +1,4 @@
 package io.raftkit.runtime.node;
 
-/** A simulation divides the long waits of a node by this number, so that it reaches their ends. Otherwise it is 1. */
+/** The divisor by which a simulation shortens a node's long waits; 1 outside simulations. */
 public record Thresholds(int divisor) {}

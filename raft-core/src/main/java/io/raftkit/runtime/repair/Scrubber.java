@@ -31,12 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the files of a node slowly, and has their damage mended (ADR 0051). Each piece is a task of the bulk loop, so
+ * Verifies the files of a node slowly, and repairs corrupt ones (ADR 0051). Each piece is a task of the bulk loop, so
  * the groups of a host need no threads for it. Does nothing unless a store is {@link Verifiable}.
  *
  * <pre>
- *   damaged    mended by
- *   snapshot   a new one, after a pass over the state, which may share the damaged file
+ *   corrupt    repaired by
+ *   snapshot   a new snapshot, after a pass over the state, which may share the corrupt file
  *   state      another member's snapshot
  *   log        a compaction
  * </pre>
@@ -69,7 +69,9 @@ public final class Scrubber {
     /** Why the last pass over a store has failed. */
     private final Map<Verifier, String> unreadable = new ConcurrentHashMap<>();
 
-    /** The damage that was last seen, until the files that it has left are listed. */
+    /**
+     * The corruption found by the last review. It stays a risk until the files that a repair has set aside are listed.
+     */
     private volatile List<String> seen = List.of();
 
     /** The end of the risk's description while a corrupt snapshot cannot be replaced. */
@@ -131,7 +133,8 @@ public final class Scrubber {
 
     private void distrust(String damage) {
         String description = damage + ". " + settings + " fetches the state of another member. If none is intact,"
-                + " restart it, which uses a snapshot of its own if the log continues one, or restore a backup";
+                + " restart it, which uses a snapshot of its own if the log has all entries"
+                + " after that snapshot, or restore a backup";
         condition.change(now -> now.corrupted(description));
         LOG.error("{}", description);
     }
@@ -141,8 +144,7 @@ public final class Scrubber {
             verify(stores.get(store), null, true, () -> round(store + 1, begun));
             return;
         }
-        if (condition.now().damage() == null
-                && !condition.now().isRestoring()) { // found just as the state was replaced
+        if (condition.now().damage() == null && !condition.now().isRestoring()) { // missed during a restore
             state.damage().ifPresent(this::distrust);
         }
         review();
@@ -160,7 +162,7 @@ public final class Scrubber {
     private void verify(Verifier store, Verifier.@Nullable Pass begun, boolean isSlow, Runnable next) {
         try {
             Verifier.Pass pass = begun == null ? store.begin() : begun;
-            long bytes = begun == null ? 0 : pass.next(); // the groups of a host begin together, and queue first
+            long bytes = begun == null ? 0 : pass.next(); // the first call only queues at the host's rate limit
             if (bytes >= 0) {
                 later(
                         isSlow || bytes == 0 ? settings.limits().pauseAfterVerifying(bytes) : 0,
@@ -177,9 +179,9 @@ public final class Scrubber {
         next.run();
     }
 
-    /** Repeats each second while there is a risk. */
+    /** Starts the repairs that are needed, and repeats each second while there is a risk. */
     private void review() {
-        List<String> present = unmended();
+        List<String> present = unrepaired();
         listSetAside();
         seen = present;
         rebuild.mendDamage(); // a quiet group has no ticks
@@ -189,7 +191,7 @@ public final class Scrubber {
         }
         if (log.damage().isPresent() && bulk.nanoTime() >= nextCompaction) {
             nextCompaction = bulk.nanoTime() + leastPause();
-            applier.compactLog("a segment of it is damaged");
+            applier.compactLog("a log segment is corrupt");
         }
         if (!isReviewScheduled && !risks().isEmpty()) {
             isReviewScheduled = true;
@@ -230,7 +232,7 @@ public final class Scrubber {
         bulk.schedule(nanos, lifecycle.guard(task));
     }
 
-    private List<String> unmended() {
+    private List<String> unrepaired() {
         return Stream.of(
                         Optional.ofNullable(condition.now().damage()).or(state::damage),
                         snapshots
@@ -246,7 +248,7 @@ public final class Scrubber {
 
     /** From any thread. */
     public List<Risk> risks() {
-        Set<String> descriptions = new LinkedHashSet<>(unmended());
+        Set<String> descriptions = new LinkedHashSet<>(unrepaired());
         descriptions.addAll(seen);
         descriptions.addAll(unreadable.values());
         List<Path> aside = setAside;

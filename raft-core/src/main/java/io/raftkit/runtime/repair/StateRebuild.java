@@ -51,16 +51,16 @@ public final class StateRebuild {
     /** Election timeouts without progress, after which the source is dropped, or the rebuild fails if there is none. */
     private static final int MAX_SILENT_TIMEOUTS = 6;
 
-    /** The same if the node can go on without a snapshot: after a restart of all members, none may have one. */
+    /** The shorter limit for an optional fetch. After a restart of all members, none may be able to send a snapshot. */
     private static final int OPTIONAL_TIMEOUTS = 2;
 
     /** Election timeouts for which a leader waits until another voter has taken over. */
     private static final int HANDOVER_TIMEOUTS = 3;
 
-    /** Election timeouts between two attempts to mend a damaged state. */
+    /** Election timeouts between two attempts to repair a corrupt state. */
     private static final int RETRY_TIMEOUTS = 20;
 
-    /** A snapshot that is being written shows no progress, and may hang. */
+    /** How long to wait for a snapshot that is being written. Writing reports no progress, so a hang is not visible. */
     private static final Duration MAX_WRITING_TIME = Duration.ofMinutes(30);
 
     private static final int MAX_WAITING = 1_000;
@@ -85,7 +85,7 @@ public final class StateRebuild {
     private @Nullable NodeId namedSource;
 
     private @Nullable Attempt attempt;
-    private volatile long nextMending = Long.MIN_VALUE;
+    private volatile long nextRepair = Long.MIN_VALUE;
 
     @Inject
     StateRebuild(
@@ -136,10 +136,10 @@ public final class StateRebuild {
         begin(source);
     }
 
-    /** Begins a rebuild if the state is damaged. From any thread. */
+    /** Starts a rebuild if the state is corrupt. From any thread. */
     public void mendDamage() {
         if (condition.now().damage() != null
-                && apply.nanoTime() >= nextMending
+                && apply.nanoTime() >= nextRepair
                 && !peers.members().isEmpty()) {
             begin(null);
         }
@@ -310,7 +310,8 @@ public final class StateRebuild {
                         LOG.info("{} has rebuilt its state up to entry {}", settings, index);
                         end(0).forEach(answer -> answer.complete(index));
                     } else {
-                        fail(new StorageException(settings + " got a newer snapshot meanwhile: see its health"));
+                        fail(new StorageException(settings
+                                + " has stopped its rebuild, because a newer snapshot has arrived: check its health"));
                     }
                 });
             });
@@ -322,7 +323,10 @@ public final class StateRebuild {
                     settings + " keeps its state: it cannot store the snapshot: " + cause, cause)));
         }
 
-        /** The download may be complete meanwhile. Its snapshot is then restored, because it is in the store. */
+        /**
+         * Cancels the download and fails the rebuild. If the download has just completed, its snapshot is restored
+         * instead.
+         */
         private void giveUp(RaftException reason) {
             isAsking = false;
             receiver.cancel(
@@ -344,11 +348,11 @@ public final class StateRebuild {
         }
 
         /** Returns the requests to answer. */
-        private List<CompletableFuture<Long>> end(int timeoutsUntilMending) {
+        private List<CompletableFuture<Long>> end(int timeoutsUntilRepair) {
             attempt = null;
             condition.rebuildEnds();
             applier.schedule();
-            nextMending = apply.nanoTime() + timeoutsUntilMending * electionTimeout;
+            nextRepair = apply.nanoTime() + timeoutsUntilRepair * electionTimeout;
             return takeWaiting();
         }
     }

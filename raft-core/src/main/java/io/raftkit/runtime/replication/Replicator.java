@@ -60,7 +60,7 @@ public final class Replicator {
         /** Counts restarts: entries that were read for an earlier generation are not sent. */
         long generation;
 
-        /** The most that the present read from the store may return; 0 if there is none. */
+        /** The most that the current read from the store may return; 0 if there is none. */
         long readingBytes;
 
         final Budget budget;
@@ -157,8 +157,8 @@ public final class Replicator {
 
     /**
      * The index up to which all followers have acknowledged the log, except those that have been silent for an election
-     * timeout. {@link Long#MAX_VALUE} if there are none. Entries that a silent one has not answered for that time no
-     * longer count against the host's limit: it may have been removed, while its host serves other groups.
+     * timeout. {@link Long#MAX_VALUE} if there are none. Entries that a silent follower has not answered for that time
+     * no longer count against the host's limit: the follower may have been removed, while its host serves other groups.
      */
     public long acknowledgedByActiveFollowers() {
         long timeout = settings.config().electionTimeout().toNanos();

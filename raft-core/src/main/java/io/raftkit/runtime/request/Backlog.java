@@ -5,22 +5,23 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits a queue of work for the state machine by the time that it takes, which its bytes do not tell.
+ * Limits a queue of work for the state machine by the estimated time to process it, which a limit in bytes cannot do.
  *
- * <p>The pace is measured while the queue stands. At first, it may hold much of {@code requestTimeout}, so that a
- * burst is not refused. After a refusal it may hold a tenth, so that the node is soon back to normal.
+ * <p>The time per request (the pace) is measured while the queue stays non-empty from one batch (a turn) to the next.
+ * Initially the queue may hold work for much of {@code requestTimeout}, so that bursts are accepted. After a refusal
+ * the limit falls to a tenth of that timeout, so that latency recovers quickly.
  *
  * <p>Used on the apply loop, unless a method says otherwise.
  */
 final class Backlog {
     private static final long UNLIMITED = Long.MAX_VALUE;
 
-    /** A shorter turn begins no sample: the state machine is not what the queue waits for. */
+    /** A shorter turn starts no measurement, because the state machine is then not the bottleneck. */
     private static final long MIN_TURN_NANOS = 1_000_000;
 
     private static final int MIN_TURNS = 3;
 
-    /** So many may always wait: the queue must not run empty between two turns. */
+    /** The minimum capacity, in requests, so that the queue does not run empty between two turns. */
     private static final int MIN_WAITING = 4;
 
     private final long burstNanos;
@@ -30,7 +31,7 @@ final class Backlog {
     /** How many more requests may enter until the next turn ends. */
     private final AtomicLong room = new AtomicLong(UNLIMITED);
 
-    /** Null unless the queue stands. */
+    /** The running measurement; null while there is no backlog. */
     private @Nullable Sample sample;
 
     /** The time for one request; 0 if it is not known. */
@@ -41,7 +42,7 @@ final class Backlog {
     private boolean isOverloaded;
     private long refusedAt;
 
-    /** Consecutive turns. The longest does not count: one slow request, or a pause, says nothing about the others. */
+    /** A measurement over consecutive turns. The longest turn is dropped as an outlier, such as a GC pause. */
     private static final class Sample {
         long endedAt;
         int turns;
@@ -73,15 +74,15 @@ final class Backlog {
         this.firstSampleNanos = firstSampleNanos;
     }
 
-    /** A waiting query can still be refused, so there is time to see whether only the first ones are slow. */
+    /** A backlog that measures for longer before it sets a limit, because a queued query can still be refused later. */
     static Backlog ofQueries(Duration requestTimeout) {
         long nanos = requestTimeout.toNanos();
         return new Backlog(nanos, nanos / 4 * 3, nanos / 5);
     }
 
     /**
-     * Commands in the log are all applied, so the pace is needed early. Renewals of sessions wait behind them, and with
-     * the default timeouts, a holder loses its locks if one waits for 5.7 s.
+     * A backlog that sets its limit early, because a command cannot be refused once it is in the log. Session renewals
+     * queue behind commands, and with the default timeouts a client loses its locks if a renewal waits for 5.7 s.
      */
     static Backlog ofCommands(Duration requestTimeout) {
         long nanos = requestTimeout.toNanos();
@@ -93,17 +94,17 @@ final class Backlog {
         return room.get() == UNLIMITED || room.getAndUpdate(left -> left == UNLIMITED ? left : left - 1) > 0;
     }
 
-    /** Since when the queue stands. From any thread. */
+    /** When the current backlog started. From any thread. */
     long begunAt() {
         return begunAt;
     }
 
-    /** Notes that a request was refused. From any thread. */
+    /** Records that a request was refused. From any thread. */
     void refused() {
         hasRefused = true;
     }
 
-    /** Notes a turn from {@code begun} to {@code now}, which has served some requests and left others waiting. */
+    /** Records a turn from {@code begun} to {@code now}, which has served some requests and left others waiting. */
     void served(int count, long waiting, long begun, long now) {
         if (waiting <= 0 || (sample == null && now - begun < MIN_TURN_NANOS)) {
             ended();
@@ -131,7 +132,7 @@ final class Backlog {
                 paceNanos == 0 ? UNLIMITED : Math.max(0, fitting(isOverloaded ? overloadNanos : burstNanos) - waiting));
     }
 
-    /** Notes that the queue is empty. The next requests may be of another kind, so the pace is forgotten. */
+    /** Records that the queue is empty. The next requests may be of another kind, so the pace is forgotten. */
     void ended() {
         if (sample != null) {
             sample = null;

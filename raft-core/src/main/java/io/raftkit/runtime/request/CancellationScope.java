@@ -4,15 +4,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of a port whose futures must not be cancelled, such as those of HTTP routes. Once it has left, its queries
- * are refused if they have had to wait for other queries.
+ * Signals that a client has disconnected, for callers such as HTTP routes whose futures must not be cancelled. After
+ * {@link #leave}, the client's queries are refused if they had to queue behind other queries.
  */
 public final class CancellationScope {
     private static final ThreadLocal<@Nullable CancellationScope> CURRENT = new ThreadLocal<>();
 
     private volatile boolean hasLeft;
 
-    /** Runs {@code request}. The queries that it starts on this thread belong to this caller. */
+    /** Runs {@code request}. The queries that it starts on this thread belong to this scope. */
     public <T> T call(Supplier<T> request) {
         CancellationScope outer = CURRENT.get();
         CURRENT.set(this);

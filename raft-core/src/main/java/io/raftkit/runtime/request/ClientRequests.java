@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entrance for the requests of a node's clients. Refuses them unless the node runs, passes each to the part that
+ * The entry point for the requests of a node's clients. Refuses them unless the node runs, passes each to the part that
  * handles it, measures the time until its answer, and fails the pending ones when the node stops. From any thread.
  */
 public final class ClientRequests {
@@ -44,7 +44,9 @@ public final class ClientRequests {
     private final EventLoop clock;
     private final Supplier<@Nullable StartedNode> node;
 
-    /** Called when the node fails or is closed, perhaps several times. Ordered, so that simulations repeat. */
+    /**
+     * Called when the node fails or is closed, perhaps several times. Ordered, so that simulations are deterministic.
+     */
     private final Set<Runnable> onStop = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** Requests go to the result of {@code node}, which is null until the node has started. */
@@ -97,7 +99,7 @@ public final class ClientRequests {
         return submit(Request.QUERY, started -> upToDate(started).reads().read(query, mayUseLease));
     }
 
-    /** Queries a state that has applied {@code index}; the present state if that is 0. */
+    /** Queries a state that has applied {@code index}; the current state if that is 0. */
     public CompletableFuture<Bytes> readAt(long index, Bytes query) {
         return submit(Request.QUERY, started -> serving(started).reads().readAt(index, query));
     }
@@ -185,20 +187,21 @@ public final class ClientRequests {
 
     /** See {@code RaftNode.rebuildState}. */
     public CompletableFuture<Long> rebuildState(@Nullable NodeId source) {
-        return mend((started, answer) -> started.rebuildState(source, answer));
+        return administer((started, answer) -> started.rebuildState(source, answer));
     }
 
     /** See {@code RaftNode.acceptState}. */
     public CompletableFuture<Long> acceptState() {
-        return mend(StartedNode::acceptState);
+        return administer(StartedNode::acceptState);
     }
 
     /** See {@code RaftNode.confirmVersion}. */
     public CompletableFuture<Long> confirmVersion(int version, boolean isDryRun) {
-        return mend((started, answer) -> new VersionConfirmation(settings, started, version, isDryRun, answer).begin());
+        return administer(
+                (started, answer) -> new VersionConfirmation(settings, started, version, isDryRun, answer).begin());
     }
 
-    private CompletableFuture<Long> mend(BiConsumer<StartedNode, CompletableFuture<Long>> request) {
+    private CompletableFuture<Long> administer(BiConsumer<StartedNode, CompletableFuture<Long>> request) {
         return submit(Request.ADMINISTRATION, started -> {
             CompletableFuture<Long> answer = new RequestFuture<>(this::isOwnThread);
             request.accept(started, answer);
@@ -221,7 +224,7 @@ public final class ClientRequests {
                 started -> serving(started).earlyCommands().submit(payload, hasCommand, () -> request.apply(started)));
     }
 
-    /** Guards commands, queries and events. A superseded replica still makes snapshots and backups. */
+    /** Throws if the cluster is superseded. This blocks commands, queries and events, but not snapshots or backups. */
     private StartedNode serving(StartedNode started) {
         if (availability.isSuperseded()) {
             throw availability.notLeader(null);

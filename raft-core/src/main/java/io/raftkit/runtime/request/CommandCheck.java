@@ -72,7 +72,7 @@ public final class CommandCheck {
         }
     }
 
-    /** In the log, a prepared command would stop the nodes of earlier releases. */
+    /** Refuses a prepared command below its feature level, because its entry would stop nodes of earlier releases. */
     private void requireTickets(NodeStatus status) {
         int inForce = status.configuration().levels().features();
         if (inForce >= Levels.REVISED_RULES) {
@@ -103,16 +103,23 @@ public final class CommandCheck {
         return needed.isEmpty() ? Proposal.UNCHECKED : settings.levels().application();
     }
 
-    /** Only the apply loop may probe the state machine. A query makes it do so, while the session retries. */
+    /**
+     * Checks that the state machine can route commands by name. If that is not known yet, a query makes the apply loop
+     * find out, and the command fails with an error that sessions retry.
+     */
     private void requireNames(Bytes command, StartedNode node) {
         if (!names.areKnown()) {
             var unused = node.reads().readAt(0, RoutingGuard.PROBE);
-            throw new NotLeaderException(settings + " does not know yet whether its state machine has names", null);
+            throw new NotLeaderException(
+                    settings + " does not know yet whether its state machine routes commands by name: try again", null);
         }
         names.requireFor(command);
     }
 
-    /** In the log, a command for a state machine that not all members have would stop those without names. */
+    /**
+     * Refuses a command for a named state machine that some members may lack. Its entry would stop members that cannot
+     * route by name.
+     */
     private void requireInForce(MachinePrefix address, StartedNode node, boolean isOfSession) {
         NodeStatus status = node.status();
         if (!names.mayBeMissing(address, status.configuration().levels().application())) {
@@ -142,8 +149,8 @@ public final class CommandCheck {
     }
 
     /**
-     * The configuration need not be committed: a leader appends a version only after all members have declared it, so
-     * they can read the command in any case.
+     * Refuses a command that needs an application version that is not active. An uncommitted configuration counts,
+     * because a leader appends a version only after all members have declared it.
      */
     private void requireInForce(int needed, StartedNode node, boolean isOfSession) {
         NodeStatus status = node.status();
@@ -153,7 +160,7 @@ public final class CommandCheck {
         }
         int own = settings.levels().application();
         if (needed <= own && node.rollout().isUndecided(status, isOfSession)) {
-            throw new NotLeaderException(cannotTell(status) + "application version " + needed + " is in force", null);
+            throw new NotLeaderException(cannotTell(status) + "application version " + needed + " is active", null);
         }
         boolean isHeld = settings.holdsVersion()
                 || !node.rollout().declarations().holders().isEmpty();

@@ -25,7 +25,7 @@ public final class EarlyCommands {
     private static final int OVERHEAD_BYTES = 128;
 
     private record Delayed<T>(Supplier<CompletableFuture<T>> request, CompletableFuture<T> answer) {
-        /** Returns the task that passes the result on, which may run the client's callbacks. */
+        /** Proposes the command. The returned task forwards the result, and may run the client's callbacks. */
         Runnable send() {
             try {
                 CompletableFuture<T> sent = request.get();
@@ -53,7 +53,7 @@ public final class EarlyCommands {
     private long bytes;
     private boolean isAlone;
 
-    /** Counts the times that the queue was emptied, because a timeout cannot be cancelled. */
+    /** Incremented whenever the queue is emptied, so that an outdated timeout does nothing. */
     private long round;
 
     @Inject
@@ -63,13 +63,13 @@ public final class EarlyCommands {
         this.lifecycle = lifecycle;
     }
 
-    /** Begins the delay on a standalone node. */
+    /** Starts the delay on a standalone node. */
     public synchronized void delay() {
         isAlone = true;
         isDelaying = true;
     }
 
-    /** Begins the delay on a member of a cluster. Sessions are still renewed, because the leader may expire them. */
+    /** Starts the delay on a member of a cluster. Sessions are still renewed, because the leader may expire them. */
     public synchronized void delayInCluster() {
         isAlone = false;
         isDelaying = true;
@@ -103,7 +103,10 @@ public final class EarlyCommands {
         return answer;
     }
 
-    /** In a cluster, a command that preceded the activation could stop all members, so it is refused instead. */
+    /**
+     * Ends the wait after {@code requestTimeout}. A cluster's only member proposes the commands. With several members
+     * they are refused, because a command that is logged before the activation could stop all members.
+     */
     private void expire(long begun) {
         List<Runnable> answers;
         synchronized (this) {

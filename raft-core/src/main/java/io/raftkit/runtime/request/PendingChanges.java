@@ -93,7 +93,8 @@ public final class PendingChanges {
 
     private CompletableFuture<Long> add(Message.Change change, boolean mayForward) {
         if (pending.size() >= MAX_PENDING) {
-            throw new OverloadedException(settings + " has " + MAX_PENDING + " pending changes");
+            throw new OverloadedException(settings + " has " + MAX_PENDING
+                    + " pending changes of members or leader: wait until some have completed");
         }
         CompletableFuture<Long> answer = new EffectFuture<>(loops.isOwnThread());
         pending.put(change.id(), new Pending(change, mayForward, answer));
@@ -128,7 +129,7 @@ public final class PendingChanges {
         }
     }
 
-    /** The leader's answer is final. An older version, which does not know such requests, never answers. */
+    /** Forwards a change to the leader, once. The timeout also covers older releases, which ignore such requests. */
     private void forward(Message.Change change, NodeId leader) {
         peers.send(leader, new Message.ForwardProposals(List.of(), List.of(change)));
         RequestId id = change.id();
@@ -178,7 +179,7 @@ public final class PendingChanges {
         if (outcome != Outcome.UNKNOWN && outcome != Outcome.UNREACHABLE) {
             loops.apply().execute(complete);
         } else if (pending.containsKey(id)) {
-            loops.bulk().executeApart(complete); // a timeout, which the application must not hold up
+            loops.bulk().executeApart(complete); // a blocked apply loop must not delay a timeout
         }
     }
 

@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Commands whose outcome is not known yet, from clients of this node or forwarded by other servers.
  *
- * <p>The log decides the outcome. A proposal accepted at 12@3 is decided when index 12 is applied: if that entry is its
- * own, it completes with the result; if it is another one, the proposal is lost and can never commit. Losing leadership
- * decides nothing.
+ * <p>The log decides the outcome. A proposal accepted at index 12 in term 3 is decided when index 12 is applied: if
+ * that entry is its own, it completes with the result; if it is another one, the proposal is lost and can never commit.
+ * Losing leadership decides nothing.
  */
 @NodeScope
 public final class PendingProposals {
@@ -54,11 +54,13 @@ public final class PendingProposals {
     /** Heap bytes per request, besides the command: future, ids, message. */
     private static final long OVERHEAD_BYTES = 256;
 
-    /** Also the result of a forwarded proposal that is refused for this reason, which earlier releases ignore. */
+    /**
+     * The overload message. It is also sent as the result of a refused forwarded proposal; earlier releases ignore it.
+     */
     private static final String BACKLOG =
             "the leader gets commands faster than its state machine applies them: send fewer";
 
-    /** The future of a client's command. One object a command: no further future is derived from it. */
+    /** The future of a client's command. It is returned directly, so that each command allocates only one future. */
     abstract static class Answer<T> extends EffectFuture<T> {
         Answer(BooleanSupplier isOwnThread) {
             super(isOwnThread);
@@ -141,7 +143,7 @@ public final class PendingProposals {
     private final Deque<Batch> accepted = new ArrayDeque<>();
 
     private final PendingRequests<Request> requests;
-    private final ProposalLoadShedder gate;
+    private final ProposalLoadShedder shedder;
     private final NodeSettings settings;
     private final Inbox inbox;
     private final Peers peers;
@@ -168,7 +170,7 @@ public final class PendingProposals {
         this.availability = availability;
         this.isOwnThread = loops.isOwnThread();
         this.requests = new PendingRequests<>(settings, loops);
-        this.gate = new ProposalLoadShedder(
+        this.shedder = new ProposalLoadShedder(
                 settings.config().requestTimeout(), apply, inbox, availability, lifecycle, this::refuse);
     }
 
@@ -178,15 +180,18 @@ public final class PendingProposals {
 
     /** The number of commands that the apply loop has refused for an overload. From any thread. */
     public long shedCommands() {
-        return gate.shedCommands();
+        return shedder.shedCommands();
     }
 
-    /** Notes that the state machine has applied {@code count} entries from {@code begun} to {@code now}. */
+    /** Records that the state machine has applied {@code count} entries from {@code begun} to {@code now}. */
     public void served(int count, long commitIndex, long begun, long now) {
-        gate.served(count, waitingUpTo(commitIndex), begun, now);
+        shedder.served(count, waitingUpTo(commitIndex), begun, now);
     }
 
-    /** Counts from the first proposal of this leader: a replay of earlier entries is no overload. */
+    /**
+     * The entries up to {@code index}, counted from the oldest pending proposal: replaying older entries is no
+     * overload.
+     */
     private synchronized long waitingUpTo(long index) {
         return accepted.isEmpty() ? 0 : index + 1 - accepted.getFirst().index();
     }
@@ -194,7 +199,7 @@ public final class PendingProposals {
     /** Proposes a command of a client. */
     CompletableFuture<Bytes> propose(Bytes command, int checkedBy) {
         Result answer = new Result(isOwnThread);
-        gate.offer(open(command, false, checkedBy, answer));
+        shedder.offer(open(command, false, checkedBy, answer));
         return answer;
     }
 
@@ -221,7 +226,7 @@ public final class PendingProposals {
     /** Proposes a command of a client, which is also told the index. */
     CompletableFuture<Applied> apply(Bytes command, boolean isOfSession, int checkedBy) {
         ResultWithIndex answer = new ResultWithIndex(isOwnThread);
-        gate.offer(open(command, isOfSession, checkedBy, answer));
+        shedder.offer(open(command, isOfSession, checkedBy, answer));
         return answer;
     }
 
@@ -280,7 +285,7 @@ public final class PendingProposals {
             } else if (availability.isLeaderWithFullDisk()) {
                 decide(proposal.id(), Outcome.DISK_FULL, 0, Bytes.EMPTY, null);
             } else if (inbox.hasRoomFor(proposal)) {
-                gate.offer(proposal);
+                shedder.offer(proposal);
             } else {
                 decide(proposal.id(), Outcome.OVERLOADED, 0, Bytes.EMPTY, null);
             }
@@ -288,7 +293,7 @@ public final class PendingProposals {
     }
 
     /**
-     * Notes at which indexes the core has appended proposals. Proposals of an earlier term at the same indexes stay
+     * Records at which indexes the core has appended proposals. Proposals of an earlier term at the same indexes stay
      * pending: other servers may have their entries, and commit them when one of those servers leads (Figure 8).
      */
     public synchronized void accepted(Effect.Accept effect) {
@@ -363,11 +368,13 @@ public final class PendingProposals {
      * node cannot tell whether theirs were among them.
      */
     public void skippedTo(long index) {
-        gate.served(0, 0, 0, 0); // no entry may follow that would lift the limit
+        shedder.served(0, 0, 0, 0); // lifts the limit now, because no further entry may be applied
         removeUpTo(index).forEach(request -> decide(request, Outcome.UNKNOWN, 0, Bytes.EMPTY, null));
     }
 
-    /** The rest of a result of {@link #committed} will come with a snapshot, and so without results. */
+    /**
+     * Fails the requests from position {@code from} on with an unknown outcome: a snapshot will replace their entries.
+     */
     public void notApplied(@Nullable RequestId[] waiting, int from) {
         for (int i = from; i < waiting.length; i++) {
             RequestId request = waiting[i];
@@ -388,7 +395,7 @@ public final class PendingProposals {
         return removed;
     }
 
-    /** Notes proposals of this node's clients that are being forwarded to the leader. */
+    /** Records proposals of this node's clients that are being forwarded to the leader. */
     public void forwarded(Message.ForwardProposals message) {
         requests.forwarded(message.proposals().stream().map(Proposal::id));
     }
@@ -431,7 +438,7 @@ public final class PendingProposals {
         }
     }
 
-    /** There is a session, so this node only lacks the latest configuration. */
+    /** The error if a session exists although this node's configuration has no sessions: the node is merely behind. */
     private static RaftException outdated(@Nullable NodeId leader) {
         return new NotLeaderException(
                 "this node does not know yet that the cluster uses sessions: try again, or ask another node", leader);

@@ -120,7 +120,7 @@ public final class PendingReads {
         return answer;
     }
 
-    /** Reads a state that has applied {@code index}; the present state if that is 0. */
+    /** Reads a state that has applied {@code index}; the current state if that is 0. */
     CompletableFuture<Bytes> readAt(long index, @Nullable Bytes query) {
         Read answer = new Read(query, isOwnThread);
         ReadBatch started = add(index == 0 ? Source.NONE : Source.CLIENT, index, answer);
@@ -225,7 +225,7 @@ public final class PendingReads {
                 .forEach(id -> inbox.offer(() -> id, message.mayUseLease()));
     }
 
-    /** Notes reads of this node's clients that are being forwarded to the leader. */
+    /** Records reads of this node's clients that are being forwarded to the leader. */
     public void forwarded(Message.ReadIndex message) {
         pending.forwarded(message.requests().stream());
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * belong together.
  */
 final class PendingRequests<R extends PendingRequests.Request> {
-    /** Above so many forwarded requests, those that have timed out are removed. */
+    /** Above this many forwarded requests, those that have timed out are removed. */
     private static final int MAX_FORWARDED = 10_000;
 
     /** A request of one client, or of several that share an id. */
@@ -39,7 +39,7 @@ final class PendingRequests<R extends PendingRequests.Request> {
         /** The error after the timeout. */
         RaftException timeoutException(Duration timeout);
 
-        /** The same for one of its futures. */
+        /** The timeout error for one of the request's futures. */
         default RaftException timeoutException(Duration timeout, CompletableFuture<?> future) {
             return timeoutException(timeout);
         }
@@ -178,7 +178,7 @@ final class PendingRequests<R extends PendingRequests.Request> {
         return requests.removeAll();
     }
 
-    /** Notes requests that are being sent to the leader in one message. */
+    /** Records requests that are being sent to the leader in one message. */
     void forwarded(Stream<RequestId> ids) {
         if (forwarded.size() > MAX_FORWARDED) {
             forwarded.removeIf(id -> !contains(id));
@@ -186,7 +186,7 @@ final class PendingRequests<R extends PendingRequests.Request> {
         ids.forEach(forwarded::add);
     }
 
-    /** Notes the leader's answer. Returns false if the request was not forwarded, or was given up since. */
+    /** Records the leader's answer. Returns false if the request was not forwarded, or was given up since. */
     boolean answered(RequestId id) {
         return !forwarded.isEmpty() && forwarded.remove(id);
     }

@@ -14,9 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Lets commands into a leader's log while its {@link Backlog} has room. The pace may be that of a few slow commands or
- * of a cold JVM, so further commands first wait here, in their order. If one finds no room by its deadline, the overload
- * is real: all are refused, and further ones at once. Thread-safe.
+ * Admits commands to a leader's log while the {@link Backlog} has room. Further commands first queue here in order,
+ * because a few slow commands or a cold JVM can distort the backlog's estimate. If a command is still queued at its
+ * deadline, the overload is real: all queued commands are refused, and for a while new commands are refused
+ * immediately. Thread-safe.
  */
 final class ProposalLoadShedder {
     private record Waiting(Proposal proposal, long deadline) {}
@@ -74,7 +75,8 @@ final class ProposalLoadShedder {
             refusing(now);
             return false;
         }
-        // By default, 0.5 s, and until the backlog is 1.5 s old. A session collects commands until it is refused.
+        // With the defaults: at least 0.5 s, and until the backlog is 1.5 s old. The wait is kept short because a
+        // session accumulates commands until one is refused.
         long wait = Math.max(maxWaitNanos, backlog.begunAt() + 3 * maxWaitNanos - now);
         waiting.add(new Waiting(proposal, now + wait));
         hasWaiting = true;

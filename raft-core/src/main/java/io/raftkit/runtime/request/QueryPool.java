@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Computes the second step of queries, on a few loops that are opened when they are needed. A waiting query keeps its
- * view of the state alive, so it waits for a short time only. Thread-safe; the application is never called under the
- * lock.
+ * Answers queries from their {@link QueryCapture}, on a few loops that are opened when they are needed. A waiting query
+ * keeps its view of the state alive, so it waits for a short time only. Thread-safe; the application is never called
+ * under the lock.
  */
 final class QueryPool {
     private static final Logger LOG = LoggerFactory.getLogger(QueryPool.class);

@@ -20,7 +20,7 @@ final class ReadBatch implements PendingRequests.Request {
         QUORUM,
         /** The leader relies on its lease. */
         LEASE,
-        /** The present state will do. */
+        /** The current state will do. */
         NONE,
         /** The client names the index. */
         CLIENT
@@ -39,7 +39,7 @@ final class ReadBatch implements PendingRequests.Request {
     private boolean isReady;
     private boolean isBeingAnswered;
 
-    /** The apply loop, and each query that is in its second step. */
+    /** A reference count: one for the apply loop, and one for each query in the {@link QueryPool}. */
     private int users;
 
     ReadBatch(PendingRequests<ReadBatch> pending, Source source, long index, ClockReading receivedAt) {
@@ -115,7 +115,7 @@ final class ReadBatch implements PendingRequests.Request {
         return pending.contains(id);
     }
 
-    /** Notes that the state has reached the index. False if that was noted before: messages may arrive twice. */
+    /** Records that the state has reached the index. False if that was noted before: messages may arrive twice. */
     boolean markReady() {
         boolean isFirst = !isReady;
         isReady = true;

@@ -31,7 +31,10 @@ public final class ReadQueue implements RiskSource {
     private static final long TURN_NANOS = 20_000_000;
     private static final long NO_QUERY = Long.MIN_VALUE;
 
-    /** The clock costs as much as a quick query. So if a run of reads took less than this, the next is timed as one. */
+    /**
+     * Reading the clock costs as much as a fast query. So if the last reads took less than this, the next
+     * {@link #QUICK_RUN} reads are timed together.
+     */
     private static final long QUICK_NANOS = 20_000;
 
     private static final int QUICK_RUN = 16;
@@ -50,7 +53,7 @@ public final class ReadQueue implements RiskSource {
     private final AtomicLong queryBegunAt = new AtomicLong(NO_QUERY);
     private final AtomicLong begunReads = new AtomicLong();
 
-    /** Set by the watch of this loop, so that a slow query ends a run of quick ones. */
+    /** Forces a clock reading after the current query, in case it is slow. Set by the apply loop's watchdog. */
     private volatile boolean isClockDue;
 
     private volatile long turnBegunAt;
@@ -94,7 +97,10 @@ public final class ReadQueue implements RiskSource {
         }
     }
 
-    /** Without turns, the limit stays. Queries must wait then: that, unlike a refusal, makes a client move on. */
+    /**
+     * Whether no turn has started for {@code requestTimeout}, so that the backlog's limit is stale. Queries are then
+     * admitted and left waiting: a client switches servers if it gets no answer, but not if it is refused.
+     */
     private boolean isStuck() {
         return apply.nanoTime() - turnBegunAt
                 > settings.config().requestTimeout().toNanos();
@@ -162,7 +168,7 @@ public final class ReadQueue implements RiskSource {
         }
     }
 
-    /** The reads that arrived during the last turn have entered the queue by now. */
+    /** Starts the next turn, and refuses the queued queries that could not be answered in time. */
     private void beginTurn() {
         List<Read> waiting = new ArrayList<>();
         batches.forEach(batch -> waiting.addAll(batch.unanswered()));
@@ -221,7 +227,7 @@ public final class ReadQueue implements RiskSource {
         return begunReads.get();
     }
 
-    /** For how long the apply loop has been in its present query; empty if it is in none. From any thread. */
+    /** For how long the apply loop has been in its current query; empty if it is in none. From any thread. */
     public Optional<Duration> timeInQuery() {
         isClockDue = true;
         long begun = queryBegunAt.get();

@@ -71,7 +71,7 @@ final class VersionConfirmation {
         Configuration configuration = node.status().configuration();
         Levels levels = configuration.levels();
         if (version < levels.application()) {
-            return Optional.of("version " + levels.application() + " is in force already");
+            return Optional.of("version " + levels.application() + " is active already");
         }
         if (levels.features() < Levels.SHAPES) {
             return Optional.of("that needs feature level " + Levels.SHAPES + ", and the cluster is at "
@@ -80,7 +80,10 @@ final class VersionConfirmation {
         return node.rollout().declarations().objectionTo(version, configuration);
     }
 
-    /** Changed shapes may be held under the number of the version in force. */
+    /**
+     * Whether the version is fully active. Its number is not enough, because changed schemas may be held under the
+     * active version's number.
+     */
     private boolean isInForce() {
         NodeStatus status = node.status();
         Declarations all = node.rollout().declarations();
@@ -97,9 +100,8 @@ final class VersionConfirmation {
         if (isDryRun || isInForce()) {
             answer.complete((long) version);
         } else if (apply.nanoTime() >= deadline) {
-            answer.completeExceptionally(
-                    new OutcomeUnknownException("application version " + version + " is not in force yet: "
-                            + objection().orElse("it is confirmed, and begins once all members run")));
+            answer.completeExceptionally(new OutcomeUnknownException("application version " + version
+                    + " is not active yet: " + objection().orElse("it is confirmed, and begins once all members run")));
         } else if (!answer.isDone()) {
             apply.schedule(settings.config().heartbeatInterval().toNanos(), this::awaitEffect);
         }

@@ -90,7 +90,7 @@ public final class EventFeed {
         keptBytes.reclaim();
     }
 
-    /** Drops the oldest events, but keeps those of at least so many entries. */
+    /** Drops the oldest events, but keeps those of at least this many entries. */
     private synchronized void shrinkTo(long bytes, int leastEntries) {
         while (keptBytes.used() > bytes && kept.size() > leastEntries) {
             Published oldest = kept.pollFirstEntry().getValue();
@@ -109,7 +109,7 @@ public final class EventFeed {
 
     /** The state was replaced by that of a snapshot up to {@code index}. */
     public void restored(long index) {
-        current.clear(); // of a command that has met damage
+        current.clear(); // events of a command that failed on corrupt data
         synchronized (this) {
             kept.clear();
             keptBytes.set(0);

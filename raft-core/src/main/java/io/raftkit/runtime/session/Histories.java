@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 
 /** Limits the histories of all sessions together. The largest one shrinks, so a busy client does not harm others. */
 final class Histories {
-    /** Part of {@code Levels.REVISED_RULES}. */
+    /** Fixed by {@code Levels.REVISED_RULES}: all replicas must use the same limit. */
     static final long MAX_BYTES = 64 << 20;
 
-    /** Those that are not empty. A history must not change while it is in here. */
+    /** The non-empty histories, by size. A history must be removed from this set before it changes. */
     private final NavigableSet<History> bySize =
             new TreeSet<>(Comparator.comparingLong(History::bytes).thenComparingLong(history -> history.session));
 

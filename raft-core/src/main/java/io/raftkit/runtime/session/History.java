@@ -12,8 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the handles of a session: which commands were applied, and the latest results that a handle may ask for (ADR
- * 0033). Results are forgotten first, outcomes last. The limits are part of {@code Levels.REVISED_RULES}.
+ * Records which of a session's commands were applied, and the latest results, so that a client can look them up by a
+ * command's handle (ADR 0033). Results are evicted first, outcomes last. The limits are fixed by
+ * {@code Levels.REVISED_RULES}.
  */
 final class History {
     /** The most bytes of results. The latest one is kept even if it is longer. */
@@ -25,7 +26,7 @@ final class History {
 
     final long session;
 
-    /** Only the skipped ones: sequence numbers have no gaps, so the others were applied. */
+    /** Records only skipped commands. Sequence numbers have no gaps, so all other commands were applied. */
     private final Outcomes sequences = new Outcomes();
 
     private final Outcomes tickets = new Outcomes();
@@ -47,7 +48,7 @@ final class History {
         return resultBytes + sequences.bytes() + tickets.bytes();
     }
 
-    /** The commands up to this one were decided at a level that did not record how. */
+    /** Marks the outcomes up to this sequence number as unknown, because their feature level did not record them. */
     void beginAfter(long sequence) {
         sequences.forgetUpTo(sequence);
     }

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Makes a snapshot of a state machine that no node has filled. */
+/** Creates a snapshot from existing application data that has never belonged to a node. */
 public final class ImportedState {
-    /** Not entry 1: a node that joins would take a configuration there for that of a cluster that it helps to found. */
+    /** Index 2, because a joining node would mistake a configuration at index 1 for a cluster that is bootstrapping. */
     private static final LogId POSITION = new LogId(1, 2);
 
     private ImportedState() {}

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * </pre>
  */
 final class Outcomes {
-    /** Part of {@code Levels.REVISED_RULES}, as is the size of a run. */
+    /** Like {@link #RUN_BYTES}, fixed by {@code Levels.REVISED_RULES}: all replicas must use the same limit. */
     static final int MAX_RUNS = 16_384;
 
     private static final long RUN_BYTES = 96;
@@ -26,7 +26,7 @@ final class Outcomes {
         SKIPPED,
         /** Nothing was recorded for the number. */
         ABSENT,
-        /** Any of the others. */
+        /** The record was evicted, so the outcome is unknown. */
         FORGOTTEN
     }
 
@@ -73,7 +73,7 @@ final class Outcomes {
         forgotten = runs.pollFirstEntry().getValue().last;
     }
 
-    /** Only while there are no runs. */
+    /** Marks all outcomes up to this number as forgotten. Allowed only while there are no runs. */
     void forgetUpTo(long number) {
         forgotten = number;
     }

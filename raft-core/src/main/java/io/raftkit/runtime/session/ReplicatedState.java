@@ -49,7 +49,7 @@ public final class ReplicatedState {
     private final RunChecksums checksums;
     private final Consumer<Bytes> publisher;
     private final @Nullable StateOwner owner;
-    private final LocalSchemas shapes;
+    private final LocalSchemas schemas;
     private SessionTable sessions = new SessionTable();
     private Bytes resumedLogSizes = Bytes.EMPTY;
     private @Nullable Configuration configuration;
@@ -64,8 +64,8 @@ public final class ReplicatedState {
         this(application, events, new LocalSchemas(application, ownVersion));
     }
 
-    private ReplicatedState(ApplicationState application, EventFeed events, LocalSchemas shapes) {
-        this(application, events, new RunChecksums(false), new InitialStateDigest(application, shapes), shapes, null);
+    private ReplicatedState(ApplicationState application, EventFeed events, LocalSchemas schemas) {
+        this(application, events, new RunChecksums(false), new InitialStateDigest(application, schemas), schemas, null);
     }
 
     @Inject
@@ -74,9 +74,9 @@ public final class ReplicatedState {
             EventFeed events,
             RunChecksums checksums,
             InitialStateDigest first,
-            LocalSchemas shapes,
+            LocalSchemas schemas,
             @Nullable StateOwner owner) {
-        this.shapes = shapes;
+        this.schemas = schemas;
         this.owner = owner;
         this.first = first;
         this.application = application;
@@ -89,7 +89,7 @@ public final class ReplicatedState {
     /**
      * Applies a command, or a request of a session.
      *
-     * @param levels those of the configuration in force at the entry
+     * @param levels the levels that are active at the entry
      * @param ownVersion the application version of this state machine
      */
     public Bytes apply(LogEntry entry, Levels levels, int ownVersion) {
@@ -112,7 +112,7 @@ public final class ReplicatedState {
                 : applyRequest(entry, levels, checked);
     }
 
-    /** Follows an entry with a configuration or a declaration, and returns whether it is one. */
+    /** Applies the entry if it is a configuration or a version declaration, and returns whether it was. */
     public boolean follow(LogEntry entry) {
         if (!Declarations.dependOn(entry)) {
             return false;
@@ -123,14 +123,15 @@ public final class ReplicatedState {
         if (entry.type() == EntryType.CONFIGURATION) {
             configuration = Configuration.decode(entry.payload());
         }
-        // One entry may bring the revised rules and a named state machine into force together, so the version before
-        // it decides which of them must forget the sessions that they were told of.
+        // Named state machines that are not active yet must forget the sessions that they were notified of. The same
+        // entry may also activate one of them, so the version before the entry decides.
         if (before.features() < Levels.REVISED_RULES && levels().features() >= Levels.REVISED_RULES) {
             application.resetUnlessInForce(before.application());
         }
         sessions.declarations = declarations().after(entry, previous, Objects.requireNonNull(configuration));
-        boolean hasNewShapes = inForce != null && !inForce.equals(declarations().inForce());
-        precedesVersionInForce |= hasContent && (hasNewShapes || before.application() < levels().application());
+        boolean hasNewSchemas =
+                inForce != null && !inForce.equals(declarations().inForce());
+        precedesVersionInForce |= hasContent && (hasNewSchemas || before.application() < levels().application());
         versionChanges++;
         return true;
     }
@@ -153,7 +154,7 @@ public final class ReplicatedState {
         return versionChanges;
     }
 
-    /** Whether a restart would need commands or a snapshot from before the version or shapes in force. */
+    /** Whether a restart would need commands or a snapshot from before the active version or schemas. */
     public boolean precedesVersionInForce() {
         return precedesVersionInForce;
     }
@@ -206,7 +207,7 @@ public final class ReplicatedState {
         application.names().requireToApply(context, command);
         Bytes result = Objects.requireNonNull(
                 ApplyScope.run(() -> machine.apply(context, command)), "StateMachine.apply returned null");
-        checksums.addResult(machine, command, result); // not a session's answer, which may be another version's
+        checksums.addResult(machine, command, result); // not a cached answer, which another version may have made
         return result;
     }
 
@@ -219,22 +220,22 @@ public final class ReplicatedState {
         return sessions;
     }
 
-    /** Why no snapshot of the present state may be stored; null if one may. */
+    /** Why no snapshot of the current state may be stored; null if one may. */
     public @Nullable String objectionToSnapshot() {
-        return shapes.objectionToSnapshot(levels(), declarations().inForce());
+        return schemas.objectionToSnapshot(levels(), declarations().inForce());
     }
 
-    /** Captures the present state for a snapshot. */
+    /** Captures the current state for a snapshot. */
     public Capture capture(Levels levels) {
         return SnapshotContent.capture(
-                sessions, shapes.scope(levels, declarations().inForce()).capture(machine), levels);
+                sessions, schemas.scope(levels, declarations().inForce()).capture(machine), levels);
     }
 
-    /** Captures the present state for a checkpoint: see {@link NonEmptyCapture}. */
+    /** Captures the current state for a checkpoint: see {@link NonEmptyCapture}. */
     public Capture captureUnlessEmpty() throws IOException {
-        SnapshotScope scope = shapes.scope(levels(), declarations().inForce());
+        SnapshotScope scope = schemas.scope(levels(), declarations().inForce());
         for (StateMachine part : application.parts()) {
-            if (!part.equals(machine)) { // the names around an empty part would hide it
+            if (!part.equals(machine)) { // the combined capture has names, so it is never empty
                 try (NonEmptyCapture capture = new NonEmptyCapture(scope.capture(part))) {
                     capture.probe();
                 }
@@ -243,10 +244,11 @@ public final class ReplicatedState {
         return SnapshotContent.capture(sessions, new NonEmptyCapture(scope.capture(machine)), levels());
     }
 
-    /** False if a state machine captures nothing, or fails to: it may rely on the replay of its whole log. */
+    /** False if any state machine's capture is empty or fails. Such a state machine may rely on a full log replay. */
     public boolean capturesContent() {
         for (StateMachine part : application.parts()) {
-            try (NonEmptyCapture capture = new NonEmptyCapture(shapes.ownScope().capture(part))) {
+            try (NonEmptyCapture capture =
+                    new NonEmptyCapture(schemas.ownScope().capture(part))) {
                 capture.probe();
             } catch (IOException | RuntimeException e) {
                 return false;
@@ -258,7 +260,7 @@ public final class ReplicatedState {
     /** Copies the state before the first entry, for {@link #restoreInitial}. */
     public Bytes captureInitial() throws IOException {
         ByteArrayOutputStream copy = new ByteArrayOutputStream();
-        try (Capture capture = shapes.ownScope().capture(machine)) {
+        try (Capture capture = schemas.ownScope().capture(machine)) {
             capture.writeTo(copy);
         }
         return Bytes.wrap(copy.toByteArray());
@@ -266,7 +268,7 @@ public final class ReplicatedState {
 
     /** Applies entries to the same state machine without events or checksums. A restore must follow. */
     public Consumer<LogEntry> trial(int ownVersion) {
-        ReplicatedState trial = new ReplicatedState(application, new EventFeed(), shapes);
+        ReplicatedState trial = new ReplicatedState(application, new EventFeed(), schemas);
         if (restoredIndex > 0) {
             trial.sessions = sessions;
             trial.configuration = configuration;
@@ -280,7 +282,7 @@ public final class ReplicatedState {
 
     /** Undoes a first {@link #restore} that has failed. */
     public void restoreInitial(Bytes copy) throws IOException {
-        shapes.ownScope().restore(machine, copy.asInputStream());
+        schemas.ownScope().restore(machine, copy.asInputStream());
     }
 
     /** The end of the snapshot or checkpoint that was restored last; 0 if there was none. */
@@ -293,8 +295,8 @@ public final class ReplicatedState {
         SnapshotContent content =
                 SnapshotContent.read(source, metadata.configuration().levels());
         Declaration recorded = content.sessions().declarations.inForce();
-        shapes.requireRestorable(recorded);
-        shapes.scope(metadata.configuration().levels(), recorded)
+        schemas.requireRestorable(recorded);
+        schemas.scope(metadata.configuration().levels(), recorded)
                 .restore(machine, application.names().requireToRestore(content.state()));
         continueAfter(metadata, content.sessions());
         restoredIndex = metadata.lastIncluded().index();

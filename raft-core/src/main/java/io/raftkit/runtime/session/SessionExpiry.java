@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * Lets a leader end the sessions of silent clients, by an entry in the log. It counts only the time that it has
- * measured itself, in its present term: a change of leader, an outage, or a clock that is set expires no session.
+ * measured itself, in its current term: a change of leader, an outage, or a clock that is set expires no session.
  */
 @NodeScope
 public final class SessionExpiry {
@@ -63,7 +63,9 @@ public final class SessionExpiry {
     /** The time that the first session to expire had left at the last check. */
     private long leastLeft;
 
-    /** The wait of the pending timer if it is a long one, which the next entry replaces; else 0. */
+    /**
+     * The delay of the pending timer if it was extended in a quiet group; otherwise 0. The next entry resets the timer.
+     */
     private long quietWait;
 
     /** The time that may be counted in addition at the next check, because the wait was long. */
@@ -85,13 +87,13 @@ public final class SessionExpiry {
         this.quiet = quiet;
     }
 
-    /** Notes a change of role or term. */
+    /** Records a change of role or term. */
     public void roleChanged(NodeStatus status) {
         leadingTerm = status.isLeader() ? status.term() : 0;
     }
 
     /**
-     * Begins to watch the sessions, if there are any. On the apply loop, after entries were applied.
+     * Starts to watch the sessions, if there are any. On the apply loop, after entries were applied.
      *
      * @param propose proposes a request
      */

@@ -79,7 +79,7 @@ final class SessionTable {
         }
     }
 
-    /** The numbers by which a request names its command, and whether its entry has a level with histories. */
+    /** Identifies a request's command, and says whether the entry's feature level records histories. */
     private record Slot(long sequence, long ticket, boolean hasHistory) {}
 
     private final Map<Long, Session> sessions = new TreeMap<>();
@@ -102,7 +102,7 @@ final class SessionTable {
     /**
      * Applies the request in the entry at {@code index}.
      *
-     * @param levels those in force at the entry
+     * @param levels the levels active at the entry
      * @param apply applies a command to the state machine and returns its result
      * @param ended is called for each session that ends by this request
      * @return the encoded {@link SessionResponse}
@@ -202,7 +202,7 @@ final class SessionTable {
         return answer;
     }
 
-    /** The answer to a command whose client has acknowledged the first one. */
+    /** The response to a duplicate command whose cached response was dropped after the client acknowledged it. */
     private static Bytes discarded(Session session, Slot slot) {
         Bytes known = null;
         if (slot.hasHistory) {
@@ -235,7 +235,9 @@ final class SessionTable {
         return latestFirst.next();
     }
 
-    /** Notes a request of a session, and forgets the answers that its client has; null if there is no such session. */
+    /**
+     * Records a request of a session, and forgets the answers that its client has; null if there is no such session.
+     */
     private @Nullable Session heard(long index, long id, long answered) {
         Session session = sessions.get(id);
         if (session != null) {
@@ -298,7 +300,7 @@ final class SessionTable {
     /**
      * Reads the result of {@link #encode}.
      *
-     * @throws IOException if it is damaged or cannot be read
+     * @throws IOException if it is corrupt or cannot be read
      */
     static SessionTable decode(InputStream encoded, Levels levels) throws IOException {
         DataInputStream source = new DataInputStream(encoded);

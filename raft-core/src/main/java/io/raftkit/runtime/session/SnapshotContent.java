@@ -29,10 +29,16 @@ import java.util.HexFormat;
  * @param state the rest of the snapshot
  */
 record SnapshotContent(SessionTable sessions, InputStream state) {
-    /** Random. A state that happens to begin with it is written after a mark and no sessions. */
+    /**
+     * A random marker that precedes the session table. A state that happens to start with these bytes is escaped by
+     * writing the marker and an empty table first.
+     */
     private static final byte[] MARK = HexFormat.of().parseHex("b7194ce2a05d83f6");
 
-    /** Reads the sessions. The state supports marks if {@code source} does: state machines may rely on that. */
+    /**
+     * Reads the sessions. The state supports {@code mark} and {@code reset} if {@code source} does: state machines may
+     * rely on that.
+     */
     static SnapshotContent read(InputStream source, Levels levels) throws IOException {
         if (levels.features() < Levels.SESSIONS) {
             return new SnapshotContent(new SessionTable(), source);

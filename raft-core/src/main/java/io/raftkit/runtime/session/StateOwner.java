@@ -39,6 +39,6 @@ public record StateOwner(GroupId group, NodeId node, Incarnation incarnation, By
                 GroupId.of(source.readUTF()),
                 NodeId.of(source.readUTF()),
                 new Incarnation(new UUID(source.readLong(), source.readLong())),
-                Bytes.wrap(source.readNBytes(Math.max(0, source.read())))); // 0.3.0 ends before it
+                Bytes.wrap(source.readNBytes(Math.max(0, source.read())))); // 0.3.0 wrote no digest
     }
 }

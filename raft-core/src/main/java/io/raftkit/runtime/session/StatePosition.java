@@ -110,7 +110,7 @@ public final class StatePosition {
         DataInputStream source = new DataInputStream(encoded.asInputStream());
         int version = source.readByte();
         if (version != VERSION) {
-            throw new IOException("its version is " + version + ", and this node knows " + VERSION);
+            throw new IOException("its version is " + version + ", and this release reads only version " + VERSION);
         }
         LogId last = new LogId(source.readLong(), source.readLong());
         long timestamp = source.readLong();

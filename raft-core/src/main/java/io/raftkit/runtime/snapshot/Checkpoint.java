@@ -118,7 +118,7 @@ public final class Checkpoint {
         return stored != null;
     }
 
-    /** The log is applied up to {@code index}. A version that does not use the checkpoint now has a newer state. */
+    /** Deletes a checkpoint that this version does not use, once the applied {@code index} has reached it. */
     public void applied(long index) {
         if (usableIndex() == 0) {
             supersededUpTo(index);
@@ -221,7 +221,7 @@ public final class Checkpoint {
 
     private static void requireInTime(BooleanSupplier isLate) throws IOException {
         if (isLate.getAsBoolean()) {
-            throw new IOException("checkpointTimeout has passed");
+            throw new IOException("checkpointTimeout has expired before the checkpoint was written");
         }
     }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Download {
     /**
-     * The download is abandoned if no member has confirmed for so many election timeouts that it holds the snapshot.
+     * The download is abandoned if no member has confirmed for this many election timeouts that it holds the snapshot.
      */
     private static final int ABANDON_TIMEOUTS = 4;
 
@@ -62,7 +62,7 @@ final class Download {
     private long lastHeldAt;
     private long lastSearchAt;
 
-    /** Whether the next piece is booked at the rate of the host, and when it may be requested. */
+    /** Whether the next piece has a reservation at the host's rate limiter, which is valid from {@link #bookedFor}. */
     private boolean isBooked;
 
     private long bookedFor;
@@ -109,7 +109,7 @@ final class Download {
         return term;
     }
 
-    /** Notes the offer of a leader for this snapshot, or for another one that this one can replace. */
+    /** Records the offer of a leader for this snapshot, or for another one that this one can replace. */
     void offeredBy(NodeId from, Message.InstallSnapshot offer) {
         leader = from;
         term = offer.term();
@@ -142,7 +142,7 @@ final class Download {
         peers.send(member, new Message.FetchSnapshot(snapshot().id(), offset, length));
     }
 
-    /** Notes that a member holds the snapshot. */
+    /** Records that a member holds the snapshot. */
     void heldBy(NodeId holder, long now) {
         lastHeldAt = now;
         boolean isBetter = source == null || (source.equals(leader) && !holder.equals(leader));
@@ -175,7 +175,9 @@ final class Download {
         return true;
     }
 
-    /** Also asks once for the piece that is missing, because waiting for a stall would cost an election timeout. */
+    /**
+     * Buffers an out-of-order piece, and requests the missing piece again instead of waiting for an election timeout.
+     */
     private void keepIfEarly(SnapshotChunk chunk) {
         long missing = chunk.offset() - received();
         if (missing < 0) {
@@ -208,7 +210,7 @@ final class Download {
         }
     }
 
-    /** Keeps to the rate of the host. One piece is booked at a time, so that its downloads take turns. */
+    /** Enforces the host's rate limit. Reserves one piece at a time, so that the host's downloads take turns. */
     private boolean mayRequest(int length) {
         long delay = isBooked ? 0 : limits.reserveSnapshotBytes(length);
         if (delay > 0) {

@@ -94,7 +94,10 @@ final class ProportionalSchedule implements SnapshotSchedule {
         return backlog.applyNanos() + backlog.since().logBytes() * READ_NANOS_PER_BYTE;
     }
 
-    /** The log may take as long as the snapshot before it: otherwise a large state would be written without pause. */
+    /**
+     * The longest acceptable replay time. It is at least the time to read the last snapshot, because otherwise a large
+     * state would be snapshotted continuously.
+     */
     private static long replayLimit(SnapshotPolicy.Since since) {
         return Math.max(REPLAY_NANOS, since.snapshotBytes() * READ_NANOS_PER_BYTE);
     }

@@ -100,7 +100,8 @@ public final class SnapshotReader {
             this.left = length;
         }
 
-        // The same with every store, so that a read fills its array and only the end of the state has 0.
+        // Reports the remaining length whatever the store does, so that buffered reads fill their array, and 0 means
+        // the end of the state.
         @Override
         public int available() {
             return (int) Math.min(left, Integer.MAX_VALUE);

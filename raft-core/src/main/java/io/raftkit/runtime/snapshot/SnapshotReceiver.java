@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
-    /** After a failure to store a snapshot, the next attempt waits for so many election timeouts. */
+    /** After a failure to store a snapshot, the next attempt waits for this many election timeouts. */
     private static final int PAUSE_TIMEOUTS = 4;
 
     private final Incarnation incarnation;
@@ -75,10 +75,10 @@ public final class SnapshotReceiver {
 
     private long deferredAt;
 
-    /** Gets the events of the present download; null if that is for the core. */
+    /** Gets the events of the current download; null if that is for the core. */
     private @Nullable Rebuild rebuild;
 
-    /** Until then, the leader's last offer has precedence over a rebuild. */
+    /** Until this time, a snapshot that the leader has offered takes precedence over a rebuild. */
     private long leaderFirstUntil = Long.MIN_VALUE;
 
     /** The events of a download that replaces only the state. Called on the bulk loop. */
@@ -114,7 +114,7 @@ public final class SnapshotReceiver {
         this.permit = settings.limits().fetching();
     }
 
-    /** Begins or continues to download a snapshot that the leader offers. */
+    /** Starts or continues to download a snapshot that the leader offers. */
     public void onOffer(Effect.FetchSnapshot effect) {
         bulk.execute(lifecycle.guard(() -> {
             rebuild = null;
@@ -124,7 +124,7 @@ public final class SnapshotReceiver {
         }));
     }
 
-    /** Begins or continues to download a member's snapshot that contains {@code minIndex}, unknown to the core. */
+    /** Starts or continues to download a member's snapshot that contains {@code minIndex}, unknown to the core. */
     public void onOffer(NodeId from, Snapshot snapshot, long minIndex, Rebuild listener) {
         bulk.execute(lifecycle.guard(() -> {
             if (bulk.nanoTime() < leaderFirstUntil) {
@@ -201,7 +201,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    /** Begins the download that has waited, unless the leader has stopped offering it. */
+    /** Starts the download that has waited, unless the leader has stopped offering it. */
     private void onPermit() {
         Effect.FetchSnapshot offer = deferred;
         deferred = null;

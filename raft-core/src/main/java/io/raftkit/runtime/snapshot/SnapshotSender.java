@@ -53,10 +53,10 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotSender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
 
-    /** A transfer without a sign of progress for so many election timeouts no longer counts as active. */
+    /** A transfer without a sign of progress for this many election timeouts no longer counts as active. */
     private static final int ACTIVE_TIMEOUTS = 5;
 
-    /** After so many election timeouts without a request, the stream that is open for a requester is closed. */
+    /** After this many election timeouts without a request, the stream that is open for a requester is closed. */
     private static final int IDLE_TIMEOUTS = 10;
 
     /**
@@ -130,7 +130,7 @@ public final class SnapshotSender {
 
     /**
      * Offers the latest snapshot to a follower, or repeats the offer. If the log does not continue from there, because
-     * newer snapshots are damaged or a recovery has begun a new cluster, a new snapshot is taken first.
+     * newer snapshots are corrupt or a recovery has begun a new cluster, a new snapshot is taken first.
      *
      * @param silentNanos the time since the follower's last message. For one that is down, no snapshot is taken: a
      *     state on disk would be written again each time the log has passed the last snapshot
@@ -185,7 +185,7 @@ public final class SnapshotSender {
                 if (latest == null) {
                     request(minIndex, take);
                 }
-                if (latest != null || !hasRequestFailed) { // silence lets it ask another member
+                if (latest != null || !hasRequestFailed) { // without a response, the member asks elsewhere
                     recordActivity();
                     peers.send(to, new Message.StateOffer(latest));
                 }
@@ -227,7 +227,7 @@ public final class SnapshotSender {
         peers.send(effect.to(), new Message.InstallSnapshot(effect.term(), snapshot, firstIndex));
     }
 
-    /** Notes how much of the offered snapshot a follower has received. */
+    /** Records how much of the offered snapshot a follower has received. */
     public void onResponse(NodeId from, Message.InstallSnapshotResponse response) {
         onBulkLoop(() -> {
             unanswered.remove(from);
@@ -249,7 +249,7 @@ public final class SnapshotSender {
         }
     }
 
-    /** Notes that a follower has the log up to {@code index}. From any thread. */
+    /** Records that a follower has the log up to {@code index}. From any thread. */
     public void acknowledged(NodeId follower, long index) {
         if (neededLog.isKeptFor(follower)) {
             neededLog.acknowledged(follower, index, bulk.nanoTime());

@@ -65,11 +65,11 @@ public final class SnapshotTaker {
     private final TrailingLog trailing;
     private final Permit permit;
 
-    /** Requests without an answer. From any thread. Ordered, so that simulations repeat. */
+    /** Requests without an answer. From any thread. Ordered, so that simulations are deterministic. */
     private final Queue<CompletableFuture<Snapshot>> pending = new ConcurrentLinkedQueue<>();
 
     /**
-     * Those of them that wait for the permit, or came while a snapshot was being written, which may lack entries
+     * The pending requests that wait for the permit, or came while a snapshot was being written, which may lack entries
      * applied before the request.
      */
     private final List<CompletableFuture<Snapshot>> next = new ArrayList<>();
@@ -136,7 +136,7 @@ public final class SnapshotTaker {
      * @param batch the entries applied since the last call, at least one
      * @param moreBytes their size in the log
      * @param nanos the time that it took to apply them
-     * @param metadata describes the present state
+     * @param metadata describes the current state
      */
     public void applied(List<LogEntry> batch, long moreBytes, long nanos, Supplier<SnapshotMetadata> metadata) {
         lastApplied = batch.get(batch.size() - 1).index();
@@ -160,7 +160,10 @@ public final class SnapshotTaker {
         }
     }
 
-    /** A newer snapshot would replace the one that another node is fetching: it waits, up to a limit of the log. */
+    /**
+     * Whether to take a snapshot now. While another node fetches the current snapshot, a new one is postponed until the
+     * log reaches {@code transferLogBytes}.
+     */
     private boolean isDue(Supplier<SnapshotMetadata> metadata) {
         long nanos = loops.apply().nanoTime() - since;
         SnapshotPolicy.Since now = new SnapshotPolicy.Since(entries, bytes, nanos, last == null ? 0 : last.sizeBytes());
@@ -175,7 +178,10 @@ public final class SnapshotTaker {
         return !isPostponed;
     }
 
-    /** No further entry may come to trigger the snapshot, and the entries of an idle group burden the shared log. */
+    /**
+     * Retries a postponed snapshot by a timer. An idle group would otherwise keep its entries in the shared log
+     * forever.
+     */
     private void checkLater(Supplier<SnapshotMetadata> metadata) {
         if (!isCheckScheduled) {
             isCheckScheduled = true;
@@ -263,8 +269,9 @@ public final class SnapshotTaker {
     }
 
     /**
-     * Drops the log up to an applied entry, because the host has too much. Unlike {@link #compactLog}, it disturbs no
-     * transfer, and waits with a snapshot until the log after the last one is as large as that.
+     * Compacts the log up to an applied entry, because the host's shared log is too large. Unlike {@link #compactLog},
+     * this disturbs no transfer, and takes a snapshot only once the log since the last snapshot is as large as that
+     * snapshot.
      */
     public void shortenLog(long upTo) {
         if (!condition.now().canRead() || state.configuration() == null || durability.keepsWholeLog()) {
@@ -370,7 +377,7 @@ public final class SnapshotTaker {
                 takeNext(metadata);
                 if (entries > 0
                         && result.taken() != null
-                        && condition.now().canRead()) { // no further entry may come to trigger it
+                        && condition.now().canRead()) { // an idle node would not check again
                     takeIfDue(metadata);
                 }
             }));
@@ -387,7 +394,7 @@ public final class SnapshotTaker {
             return;
         }
         loops.apply().schedule(settings.config().heartbeatInterval().toNanos(), lifecycle.guard(() -> {
-            if (last == null || last.index() <= taken.index()) { // otherwise a later one waits
+            if (last == null || last.index() <= taken.index()) { // otherwise a newer snapshot is reported
                 reportWithoutCompaction(taken);
             }
         }));

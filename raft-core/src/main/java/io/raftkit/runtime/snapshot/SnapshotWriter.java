@@ -72,12 +72,14 @@ final class SnapshotWriter {
         }
     }
 
-    /** Whether the store has found damage, which may be in the last snapshot. From any thread. */
+    /** Whether the store has found corruption, which may be in the last snapshot. From any thread. */
     boolean isStoreDamaged() {
         return Verifiable.of(store).damage().isPresent();
     }
 
-    /** A state may come byte by byte, and each write may pause, for a millisecond at least. */
+    /**
+     * Buffers the output, because a state machine may write single bytes and each throttled write can pause for 1 ms.
+     */
     private static final class Buffered extends BufferedOutputStream implements FileLinks.Output {
         private final LimitedOutput limited;
 
@@ -133,7 +135,7 @@ final class SnapshotWriter {
             }
         }
 
-        /** Keeps to the rate of the host, and shows it that the snapshot goes on. */
+        /** Waits for the host's rate limit, and reports progress so that the node keeps its permit. */
         private void awaitHost(int bytes) {
             long delay = settings.limits().reserveSnapshotBytes(bytes);
             settings.limits().taking().progress(delay);

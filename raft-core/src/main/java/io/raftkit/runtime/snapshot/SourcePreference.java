@@ -14,15 +14,16 @@ import io.raftkit.spi.Transport;
 import jakarta.inject.Inject;
 
 /**
- * Decides whether this node answers a member that needs a snapshot. If its results were in the minority, it first leaves
- * the member to the majority, which takes over the leadership or answers the rebuild unless it cannot. Thread-safe.
+ * Decides whether this node sends a snapshot to a member that needs one. If this node's results disagreed with the
+ * majority, it refuses at first, so that a member of the majority can become leader or serve the rebuild instead.
+ * Thread-safe.
  */
 @NodeScope
 public final class SourcePreference {
-    /** In election timeouts: longer than a handover, and shorter than the time for which a rebuild asks. */
+    /** Election timeouts for which to refuse: longer than a leadership transfer, shorter than a rebuild's timeout. */
     private static final int WITHHOLDING_TIMEOUTS = 4;
 
-    /** A member that has not asked for so many election timeouts has found another source. */
+    /** A member that has not asked for this many election timeouts has found another source. */
     private static final int SILENT_TIMEOUTS = 2;
 
     private final ConditionTracker condition;
@@ -40,7 +41,9 @@ public final class SourcePreference {
         this.electionTimeout = settings.config().electionTimeout().toNanos();
     }
 
-    /** Notes that a member needs a snapshot, which it repeats with each heartbeat, and returns whether to give one. */
+    /**
+     * Records that a member needs a snapshot, which it repeats with each heartbeat, and returns whether to give one.
+     */
     public synchronized boolean grantsRequest() {
         ReplicaCondition present = condition.now();
         if (!present.canSendSnapshot() || present.majority().isEmpty()) {

@@ -51,7 +51,7 @@ public final class StateCommitter {
     /** Longer commit intervals count as this one, so that times do not overflow. */
     private static final Duration LONGEST_INTERVAL = Duration.ofDays(365);
 
-    /** After a snapshot was written, the log behind it is kept for so many election timeouts until it is sent. */
+    /** After a snapshot was written, the log behind it is kept for this many election timeouts until it is sent. */
     private static final int SNAPSHOT_TIMEOUTS = 5;
 
     private final @Nullable DurableStateMachine machine;
@@ -148,7 +148,7 @@ public final class StateCommitter {
     }
 
     /**
-     * Sets how to describe the present state, and how to apply further entries after {@link #isWaiting}. Called once,
+     * Sets how to describe the current state, and how to apply further entries after {@link #isWaiting}. Called once,
      * before anything is applied.
      */
     public void connect(Supplier<SnapshotMetadata> describe, Runnable resume) {
@@ -284,7 +284,7 @@ public final class StateCommitter {
         }
     }
 
-    /** A snapshot of the present state begins to be written. */
+    /** A snapshot of the current state begins to be written. */
     void snapshotBegins() {
         snapshotIndex = isSnapshotNeeded() ? snapshotIndex : lastApplied;
         nextSnapshotIndex = lastApplied;
@@ -306,7 +306,10 @@ public final class StateCommitter {
                 || sender.hasActiveTransfers();
     }
 
-    /** A snapshot and the log after it may then be the only intact copy. Only the log's store can have it shortened. */
+    /**
+     * Whether the state is corrupt. A snapshot and the following log may then be the only intact copy, so the log is
+     * compacted only if its store asks for that.
+     */
     private boolean isDamaged() {
         return condition.now().damage() != null;
     }

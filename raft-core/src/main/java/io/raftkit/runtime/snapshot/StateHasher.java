@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hashes a state on the heap at a requested entry. Like a snapshot, and never beside one, the state is captured on the
- * apply loop, and written on the snapshot loop at the configured rate. Used on the apply loop.
+ * Hashes a state on the heap at a requested entry. As for a snapshot, but never at the same time, the state is captured
+ * on the apply loop, and written on the snapshot loop at the configured rate. Used on the apply loop.
  */
 @NodeScope
 public final class StateHasher {
@@ -35,15 +35,15 @@ public final class StateHasher {
     private static final long NO_LIMIT = Long.MAX_VALUE;
     private static final int REST_FACTOR = 20;
 
-    /** Between two captures of one state: long enough for a clock that counts seconds. */
+    /** The delay between two captures of the same state: long enough to reveal an embedded timestamp in seconds. */
     private static final long REPETITION_NANOS = Duration.ofMillis(1_500).toNanos();
 
-    /** An older hash is computed again, because its capture may contain an old date. */
+    /** Heartbeats for which a hash is reused. After that, a timestamp embedded in its capture could be outdated. */
     private static final int FRESH_HEARTBEATS = 20;
 
     private final NodeSettings settings;
     private final ApplicationState application;
-    private final LocalSchemas shapes;
+    private final LocalSchemas schemas;
     private final RunChecksums checksums;
     private final SnapshotTaker taker;
     private final ConditionTracker condition;
@@ -65,7 +65,7 @@ public final class StateHasher {
     StateHasher(
             NodeSettings settings,
             ApplicationState application,
-            LocalSchemas shapes,
+            LocalSchemas schemas,
             RunChecksums checksums,
             SnapshotTaker taker,
             ConditionTracker condition,
@@ -74,7 +74,7 @@ public final class StateHasher {
             Lifecycle lifecycle) {
         this.settings = settings;
         this.application = application;
-        this.shapes = shapes;
+        this.schemas = schemas;
         this.checksums = checksums;
         this.taker = taker;
         this.condition = condition;
@@ -199,9 +199,9 @@ public final class StateHasher {
 
     /** Adds the captures of all state machines to {@code open}, and returns those of the declared states. */
     private List<Capture> capture(List<Capture> open) {
-        SnapshotScope scope = shapes.ownScope();
+        SnapshotScope scope = schemas.ownScope();
         application.parts().forEach(part -> open.add(scope.capture(part)));
-        return shapes.declaredStates().stream()
+        return schemas.declaredStates().stream()
                 .map(DescribedState::captureExactly)
                 .toList();
     }
@@ -219,7 +219,7 @@ public final class StateHasher {
         for (Capture capture : declared) {
             hash.addDeclared(capture);
         }
-        return hash.build(index, shapes.hashOfStates());
+        return hash.build(index, schemas.hashOfStates());
     }
 
     private void close(Capture capture) {

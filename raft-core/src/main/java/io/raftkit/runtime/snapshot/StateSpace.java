@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares the disk among a state on disk, its log and its snapshots. The state comes first: the log before its last commit
- * only spares followers a snapshot, and a snapshot serves only while the log continues it. Thread-safe.
+ * Divides disk space between a state on disk, its log and its snapshots. The state has priority: entries before its
+ * last commit only save lagging followers a snapshot transfer, and a snapshot is useful only while the log has the
+ * entries that follow it. Thread-safe.
  */
 @NodeScope
 public final class StateSpace {
@@ -48,7 +49,7 @@ public final class StateSpace {
     }
 
     /**
-     * The log to keep for followers: as much as the state is large, if that leaves room for a snapshot of the state.
+     * The log to keep for followers: as many bytes as the state has, if that leaves room for a snapshot of the state.
      *
      * @param keptBytes the log that is kept now
      */
@@ -62,11 +63,13 @@ public final class StateSpace {
         requestedIndex = requested.index();
     }
 
-    /** The state is durable up to this index at least, and the log up to it is given up. May block. */
+    /**
+     * Deletes unneeded snapshots before an index up to which the state is durable and the log is released. May block.
+     */
     void deleteSnapshotsBefore(long index) {
         if (index > 0 && !keepsSnapshots && !sender.isSnapshotWanted()) {
             try {
-                long wanted = Math.max(requestedIndex, condition.startIndex()); // one from before the start may be, too
+                long wanted = Math.max(requestedIndex, condition.startIndex()); // older ones may be the user's
                 if (snapshots.latest().filter(latest -> latest.index() > wanted).isPresent()) {
                     snapshots.deleteBefore(index);
                 }

@@ -35,7 +35,7 @@ final class Throttle {
         limiter.add(bytes, loop.nanoTime());
     }
 
-    /** Waits for about so many nanoseconds. Throws like {@link #acquire}. */
+    /** Waits for about this many nanoseconds. Throws like {@link #acquire}. */
     void pause(long nanos) {
         long delay = nanos - LEAD_NANOS;
         long end = loop.nanoTime() + delay;

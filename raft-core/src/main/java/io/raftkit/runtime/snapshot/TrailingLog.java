@@ -13,7 +13,7 @@ import java.util.Deque;
 final class TrailingLog {
     private static final int MARKS = 64;
 
-    /** Fewer marks outlast a restart, so that a position stays small. */
+    /** About how many marks are stored with a commit: fewer than in memory, to keep the stored position small. */
     private static final int STORED_MARKS = 16;
 
     /** The minimum number of entries for a representative average size. */
@@ -80,7 +80,7 @@ final class TrailingLog {
         return marks.isEmpty() ? 0 : bytes - marks.getFirst().bytes();
     }
 
-    /** The counts, to be stored with a commit: a log store cannot tell them without reading all entries. */
+    /** The counts, to be stored with a commit: a log store cannot compute them without reading all entries. */
     Bytes encode() {
         ByteBuffer target = ByteBuffer.allocate(1 + (3 + 2 * marks.size()) * Long.BYTES);
         target.put((byte) (isCut ? 1 : 0)).putLong(limit).putLong(firstIndex).putLong(bytes);
@@ -95,7 +95,7 @@ final class TrailingLog {
         return Bytes.wrap(Arrays.copyOf(target.array(), target.position()));
     }
 
-    /** Takes over the counts of an earlier run, directly after {@link #continueAfter}. They may be empty. */
+    /** Loads the counts stored before a restart, which may be empty. Call it directly after {@link #continueAfter}. */
     void recall(Bytes encoded) {
         if (encoded.isEmpty()) {
             return;

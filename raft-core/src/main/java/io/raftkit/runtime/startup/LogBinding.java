@@ -31,7 +31,7 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
         this(directory, false);
     }
 
-    /** Hidden, so that earlier releases do not take it for the file of another program. */
+    /** The binding file. It is hidden, so that earlier releases do not mistake it for another program's file. */
     public Path file() {
         return directory.resolve(".log-incarnation");
     }
@@ -52,7 +52,7 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
         return read(log.resolve("identity")).or(() -> read(log.resolve("setting-aside")));
     }
 
-    /** Returns {@code log} with this check. One in memory is checked at once: it has a new incarnation each time. */
+    /** Wraps {@code log} with this check. A log in memory is checked at once, since its incarnation is always new. */
     public LogStore guard(LogStore log) {
         if (log.isDurable()) {
             return new MarkedLog(log, this);
@@ -67,7 +67,7 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
      * Refuses to create the default log in a directory that has had a log. The exception is a member whose default log
      * was deleted: the others know that it has lost its data.
      *
-     * @param hasOthers whether the server names other members, so that it begins no cluster alone
+     * @param hasOthers whether the server names other members, so that it bootstraps no cluster alone
      */
     public LogBinding ofDefaultLog(boolean hasOthers) {
         if (recorded().isPresent() && identityOfDefaultLog().isEmpty()) {
@@ -95,7 +95,8 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
         String found = log.incarnation().toString();
         Optional<String> recorded = recorded();
 
-        // A store that has set a damaged log aside says so. Earlier releases, and a restore, leave no file.
+        // A store that has replaced a corrupt log reports the former incarnation. There is no binding file after a
+        // restore, or in a directory of an earlier release.
         boolean fits = recorded.isPresent()
                 ? log.former() != null
                         && (log.lastIndex() == 0
@@ -110,7 +111,7 @@ public record LogBinding(Path directory, boolean isOfDefaultLog) implements Mark
         }
     }
 
-    /** Writes the file. A full disk must not stop a start, so a failure leaves that to the next one. */
+    /** Writes the binding file. A failure is only logged, so that a full disk does not prevent the start. */
     public void record(Incarnation incarnation) {
         String text = incarnation + (isOfDefaultLog ? DEFAULT : "");
         if (read(file()).equals(Optional.of(text))) {

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fact about a log that is stored in place of its vote. Term and vote are the only values that every store, also one
- * written for 0.1.0, replaces atomically and in order with its entries. See ADR 0053, and {@code docs/internals/FORMATS.md}.
+ * written for 0.1.0, replaces atomically and in order with its entries. See ADR 0053, and
+ * {@code docs/internals/FORMATS.md}.
  *
- * <p>The marks that bar a log have term 0. Releases that know no marks refuse such a log too, because its entries have
- * higher terms.
+ * <p>The marks that make a log unusable have term 0. Releases that know no marks refuse such a log too, because its
+ * entries have higher terms.
  */
 public sealed interface LogMark {
     /** The kind, a UUID in Base64, and the rest. */
@@ -30,7 +31,7 @@ public sealed interface LogMark {
     /** The term and vote to store. */
     HardState encode();
 
-    /** The log is in use, with another incarnation than its store has drawn. */
+    /** The log is in use, and has inherited an incarnation that overrides the one its store generated. */
     record Inherited(Incarnation incarnation, HardState state) implements LogMark {
         @Override
         public HardState encode() {
@@ -79,7 +80,7 @@ public sealed interface LogMark {
         };
     }
 
-    /** Throws {@link StorageException} if a move has barred the log with this term and vote. */
+    /** Throws {@link StorageException} if the stored vote marks the log as moved, or as an incomplete copy. */
     static void requireInUse(HardState stored, NodeId self) {
         LogMark mark = of(stored);
         if (mark instanceof Moved) {
@@ -109,7 +110,10 @@ public sealed interface LogMark {
         return stored;
     }
 
-    /** A vote that does not fit becomes one for no member. That is safe: the node grants none in this term. */
+    /**
+     * Encodes a vote. An id that is too long becomes a placeholder, which is safe: the node then grants no further vote
+     * in this term.
+     */
     private static String text(@Nullable NodeId vote) {
         String id = Objects.toString(vote, "");
         return id.length() <= MAX_VOTE_LENGTH ? id : "_rk-voted";

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A log store as a node sees it: refuses a barred log, and hides and keeps an inherited incarnation. */
+/**
+ * Handles {@link LogMark}s for a node: refuses a moved or incomplete log, and stores an inherited incarnation along
+ * with each vote.
+ */
 public final class MarkedLog implements LogStore, RiskSource, Verifiable {
     /** Examines a log after it is opened, and before anything is written. */
     @FunctionalInterface
@@ -33,7 +36,7 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable {
     private final LogStore store;
     private final Check check;
 
-    /** Null if the node has the incarnation that the store has drawn. */
+    /** The inherited incarnation; null if the node uses the one that its store generated. */
     private volatile @Nullable Incarnation inherited;
 
     public MarkedLog(LogStore store, Check check) {
@@ -55,7 +58,8 @@ public final class MarkedLog implements LogStore, RiskSource, Verifiable {
         if (incarnation.equals(log.incarnation())) {
             return log;
         }
-        // Writes are ordered: these are durable before the node promises anything, and their failure fails the next.
+        // No need to wait: writes are ordered, so these are durable before any later vote or entry, and if they fail,
+        // so does the next write.
         var unused = store.reset(LogId.ZERO);
         unused = write(new LogWrite(HardState.INITIAL, LogWrite.NO_TRUNCATION, List.of()));
         return new RecoveredLog.Scan(incarnation, LogId.ZERO).finish();

@@ -9,22 +9,26 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node starts from, if its newest snapshot or its state on disk may be damaged (ADR 0051). The first that applies:
+ * What a node starts from, if its newest snapshot or its state on disk may be corrupt (ADR 0051). The first that
+ * applies:
  *
  * <ol>
- *   <li>its state on disk, unless that is known to be damaged
+ *   <li>its state on disk, unless that is known to be corrupt
  *   <li>its newest intact snapshot that the log continues, or with a state on the heap, the whole log
- *   <li>the damaged state, as far as it can be read, until another member replaces it
+ *   <li>the corrupt state, as far as it can be read, until another member replaces it
  *   <li>no state: it replicates and votes, and applies nothing until it has another member's snapshot
  * </ol>
  *
  * @param snapshot the snapshot, or the position of the state; null if the node begins with the first entry
- * @param damage what only another member's snapshot can mend; null if there is nothing
+ * @param damage what only another member's snapshot can repair; null if there is nothing
  * @param hasState false if the node must wait for that snapshot
  */
 public record StartingPoint(
         @Nullable Snapshot snapshot, @Nullable String damage, boolean hasState) {
-    /** Chooses among stores that belong together. Null if not even the members are known that could repair them. */
+    /**
+     * Chooses the starting point from stores that belong together. Null if corruption has destroyed even the
+     * configuration, so that no member can be asked for a repair.
+     */
     static @Nullable StartingPoint of(StoreDescription stored, @Nullable Snapshot latest) throws IOException {
         RecoveredLog log = stored.log().content();
         Snapshot usual = withoutDamage(stored.state().position(), log, latest);
@@ -38,7 +42,7 @@ public record StartingPoint(
         if (damage == null) {
             return new StartingPoint(usual, null, true);
         }
-        // A log that does not reach the lost part would make the node go back, or start empty.
+        // Replay can replace the corrupt data only if the log reaches that far. Otherwise the state would go back.
         boolean reaches = log.lastIndex() > 0 && (usual == null || usual.index() <= log.lastIndex());
         if (reaches && intact != null && log.contains(intact.lastIncluded())) {
             return new StartingPoint(intact, null, true);

@@ -135,7 +135,10 @@ public final class StoreCheck {
             return false;
         }
 
-        /** A store in memory has such a snapshot if it was kept from an earlier node in this process. */
+        /**
+         * Ignores a non-durable snapshot that is ahead of a durable log. An earlier node in this process may have left
+         * it.
+         */
         @Override
         public boolean isIgnored(Snapshot latest) {
             boolean isAhead = latest.index() >= log.base().index() && !log.contains(latest.lastIncluded());

@@ -98,7 +98,7 @@ final class StoreOwnership {
                 .or(() -> isForeign ? Optional.of(notOfLog(STATE, committed)) : Optional.empty());
     }
 
-    /** The state, if there is one, has passed its check. */
+    /** Checks that the snapshot belongs to the log. A state on disk must have passed its own check before. */
     private Optional<String> checkSnapshot(Snapshot latest) throws IOException {
         Origin origin = originOf(latest, false);
         StatePosition state = stored.state().position();
@@ -113,7 +113,7 @@ final class StoreOwnership {
         return isForeign ? Optional.of(notOfLog(SNAPSHOT, latest)) : Optional.empty();
     }
 
-    /** A start would compare the snapshot with the state. Without the state, only its last recorded commit can tell. */
+    /** Whether a state that was not opened could prove that the snapshot is this node's, judging by its last commit. */
     private boolean unreadStateMayVouchFor(Snapshot latest) throws IOException {
         Snapshot commit = stored.state().lastCommit();
         return stored.state().isUnread()
@@ -130,8 +130,9 @@ final class StoreOwnership {
     }
 
     /**
-     * As does the snapshot of this node's namesake in another cluster. One without this node is no evidence: a node
-     * receives it while it is being added, and may crash before its log follows.
+     * Whether the snapshot lists this node's id with a known incarnation, as that of a same-named node in another
+     * cluster would. A snapshot that omits this node proves nothing: a node receives one while it is being added, and
+     * may crash before its log is reset.
      */
     private boolean namesAnotherIncarnation(Snapshot part) {
         return part.metadata()
@@ -141,7 +142,9 @@ final class StoreOwnership {
                 .isPresent();
     }
 
-    /** A recovery begins a new cluster, so the older of the two may still be of the former one. */
+    /**
+     * Checks that state and snapshot have the same cluster id. After a recovery, the older one may have the former id.
+     */
     private Optional<String> checkSameCluster(Snapshot committed, Snapshot latest, Origin ofLatest) {
         boolean spansRecovery = latest.index() < committed.index()
                 ? isRecovered(clusterOf(committed))
@@ -165,7 +168,8 @@ final class StoreOwnership {
     }
 
     /**
-     * Compares a snapshot, or the position of a state, with the log. An empty log fits all: it may replace a lost one.
+     * Compares a snapshot, or the position of a state, with the log. An empty log matches everything, because it may
+     * replace a lost log.
      *
      * @param namesLog whether it records the incarnation of the log as its owner
      */

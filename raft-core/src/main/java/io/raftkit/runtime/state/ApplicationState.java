@@ -72,7 +72,7 @@ public final class ApplicationState implements RiskSource {
         return machine;
     }
 
-    /** Finds damage in the files of the state. */
+    /** Finds corruption in the files of the state. */
     public Verifier verifier() {
         return stack.verifier();
     }
@@ -82,7 +82,7 @@ public final class ApplicationState implements RiskSource {
         return named.isEmpty() ? List.of(machine) : named.get(0);
     }
 
-    /** The same by their names; the only one has an empty name. */
+    /** The state machines by name. A single, unnamed state machine has the empty name. */
     public Map<String, StateMachine> partsByName() {
         return named.isEmpty() ? Map.of("", machine) : named.get(0).byName();
     }
@@ -92,7 +92,7 @@ public final class ApplicationState implements RiskSource {
         return stack.layers(StateRows.class);
     }
 
-    /** Tells whether the state machine understands addresses. */
+    /** Checks whether the state machine can route requests by a state machine's name. */
     public RoutingGuard names() {
         return names;
     }
@@ -141,13 +141,13 @@ public final class ApplicationState implements RiskSource {
     /**
      * Lets later captures contain the named state machines that no command has reached.
      *
-     * @return the application version in which all of them are in force
+     * @return the application version in which all of them are active
      */
     public int captureAllParts() {
         return named.stream().mapToInt(NamedMachines::captureAll).max().orElse(0);
     }
 
-    /** Notes that the state machine holds the state of a node from now on. */
+    /** Records that the state machine holds the state of a node from now on. */
     public void markUsed() {
         layers.forEach(UsedStateMachines::add);
     }

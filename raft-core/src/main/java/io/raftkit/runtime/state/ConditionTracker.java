@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds the {@link ReplicaCondition} of a node, and keeps its lasting part in the note of the snapshot store. Other
- * classes ask {@link #now}, and keep no copies. Thread-safe: the lock orders the writes of the note.
+ * Holds the {@link ReplicaCondition} of a node, and persists its divergence as a {@link DivergenceMarker} in the
+ * snapshot store's note. Other classes ask {@link #now}, and keep no copies. Thread-safe: the lock orders the writes of
+ * the note.
  */
 public final class ConditionTracker {
     private static final Logger LOG = LoggerFactory.getLogger(ConditionTracker.class);
@@ -34,13 +35,13 @@ public final class ConditionTracker {
     /** The last entry of the state or snapshot from which the node has started. */
     private volatile long startIndex;
 
-    /** Earlier snapshots are of a state that was outvoted, or that an operator has discarded. */
+    /** Snapshots before this index hold a state that was outvoted, or that an operator has discarded. */
     private volatile long replacedAt;
 
-    /** Whether the store has returned the note that was last written; null if it was never written or found. */
+    /** Whether the snapshot store has kept the last marker; null if no marker was written or found yet. */
     private volatile @Nullable Boolean isNoteKept;
 
-    /** The last follower that has waited in vain for this node's snapshot. */
+    /** The last follower that was refused this node's snapshot. */
     private volatile @Nullable NodeId denied;
 
     private long copiedAt;
@@ -55,18 +56,19 @@ public final class ConditionTracker {
         return condition.get();
     }
 
-    /** Makes a transition that is not stored. */
+    /** Changes the condition in memory only. */
     public void change(UnaryOperator<ReplicaCondition> transition) {
         condition.updateAndGet(transition);
     }
 
-    /** Reads the note, before the node starts from its state or snapshot up to {@code index}. */
+    /** Reads the divergence marker, before the node starts from its state or snapshot up to {@code index}. */
     public synchronized void recover(long index) {
         startIndex = index;
         try {
             DivergenceMarker.in(settings.self(), store.note()).ifPresent(this::continueWith);
         } catch (IOException e) {
-            throw new StorageException(settings + ": the note of its snapshot store cannot be read: " + e, e);
+            throw new StorageException(
+                    settings + ": the divergence marker in its snapshot store cannot be read: " + e, e);
         }
         report().ifPresent(text -> LOG.error("{}", text));
     }
@@ -111,7 +113,10 @@ public final class ConditionTracker {
         denied = null;
     }
 
-    /** Called before another member's snapshot enters the store, so that no restart takes it for the node's own. */
+    /**
+     * Records that a snapshot comes from another member. Called before it is stored, so that a restart cannot mistake
+     * it for this node's own.
+     */
     public synchronized void copying(Snapshot snapshot) {
         copiedAt = Math.max(copiedAt, snapshot.index());
         tryToSave();
@@ -120,12 +125,12 @@ public final class ConditionTracker {
     /** The last entry that may have come in another member's snapshot; 0 if the node has applied all by itself. */
     public synchronized long copiedAt() {
         if (isNoteKept == null && startIndex > 0) {
-            tryToSave(); // a store that keeps no notes cannot tell where its snapshot came from
+            tryToSave(); // tests whether the store keeps markers; if not, the snapshot's origin is unknown
         }
         return Boolean.TRUE.equals(isNoteKept) ? copiedAt : Math.max(copiedAt, startIndex);
     }
 
-    /** Writes the note again if that has failed, for example on a full disk. */
+    /** Writes the divergence marker again if that has failed, for example on a full disk. */
     public synchronized void retrySaving() {
         if (Boolean.FALSE.equals(isNoteKept)) {
             tryToSave();
@@ -139,7 +144,7 @@ public final class ConditionTracker {
             isNoteKept = store.note().equals(note);
         } catch (IOException | RuntimeException e) {
             if (!Boolean.FALSE.equals(isNoteKept)) {
-                LOG.warn("{} cannot store the note on its state", settings, e);
+                LOG.warn("{} cannot store its divergence marker in the snapshot store", settings, e);
             }
             isNoteKept = false;
         }
@@ -162,7 +167,10 @@ public final class ConditionTracker {
         change(ReplicaCondition::unusable);
     }
 
-    /** Unless the state is corrupt, an operator has asked for the rebuild, and so considers the state wrong. */
+    /**
+     * Records the start of a rebuild. If the state is not corrupt, an operator has requested the rebuild, so snapshots
+     * of the old state are considered wrong.
+     */
     public synchronized void rebuildBegins() {
         change(ReplicaCondition::choosingSource);
         isDiscarded = now().damage() == null;
@@ -190,12 +198,14 @@ public final class ConditionTracker {
         return now().canSendSnapshot() && snapshot.index() >= replacedAt;
     }
 
-    /** Notes the follower that waits for this node's snapshot; null if another node leads. */
+    /** Records the follower that waits for this node's snapshot; null if another node leads. */
     public void deniedTo(@Nullable NodeId follower) {
         denied = follower;
     }
 
-    /** The divergence for an operator: the evidence, its consequences and the next step. Empty unless it is reported. */
+    /**
+     * The divergence for an operator: the evidence, its consequences and the next step. Empty unless it is reported.
+     */
     public Optional<String> report() {
         return Optional.ofNullable(now().divergence())
                 .filter(found -> found.isReported())
@@ -211,8 +221,8 @@ public final class ConditionTracker {
             return ". " + settings + " stays ready. Compare the members' data. If it is equal, fix the cause and run "
                     + command("accept --all")
                     + (found.majority().isEmpty()
-                            ? "; otherwise follow \"Replicas differ\" in OPERATIONS.md"
-                            : "; if that of " + settings.self() + " is wrong, run " + rebuild);
+                            ? "; otherwise follow \"Replicas differ\" in docs/operations/OPERATIONS.md"
+                            : "; if the data of " + settings.self() + " is wrong, run " + rebuild);
         }
         String accept = command("accept " + settings.self());
         NodeId waiting = denied;

@@ -12,10 +12,12 @@ import java.util.List;
  * @param evidence what the comparison of states has shown, for the operator; empty if nothing
  */
 public record Divergence(ReplicaDifference difference, Verdict verdict, List<NodeId> majority, String evidence) {
-    /** Part of the protocol, because the released {@link ReplicaDifference} cannot get a field for it. */
+    /**
+     * Marks a mere suspicion. Other members parse this prefix, because {@link ReplicaDifference} has no field for it.
+     */
     private static final String UNCONFIRMED = "unconfirmed: ";
 
-    /** The names are stored. */
+    /** The outcome of the comparison. The constants' names are stored on disk, and must not change. */
     public enum Verdict {
         /** The states are being compared. Nothing is reported yet. */
         SUSPECTED,
@@ -23,7 +25,7 @@ public record Divergence(ReplicaDifference difference, Verdict verdict, List<Nod
         UNDECIDED,
         /** The node is not ready, and gives no snapshot or backup. */
         OUTVOTED,
-        /** It is outvoted by the exact comparison of declared states, and also refuses linearizable reads. */
+        /** The node is outvoted by the exact comparison of declared states, and also refuses linearizable reads. */
         WRONG
     }
 
@@ -31,7 +33,7 @@ public record Divergence(ReplicaDifference difference, Verdict verdict, List<Nod
         return verdict == Verdict.OUTVOTED || verdict == Verdict.WRONG;
     }
 
-    /** Whether health and risks show it. */
+    /** Whether the divergence appears in the node's health and risks. */
     public boolean isReported() {
         return verdict != Verdict.SUSPECTED;
     }

@@ -14,10 +14,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The note of a snapshot store. It stays after the state was replaced, because the store may still have a snapshot of
- * the wrong state. Release 0.4.0 can read it, and takes the fields in brackets for a part of the description.
+ * The persistent record of a divergence, kept as the snapshot store's note. It stays after the state was replaced,
+ * because the store may still have a snapshot of the wrong state. Release 0.4.0 can read it, and takes the fields in
+ * brackets for a part of the description.
  *
- * @param replacedAt the divergence concerns only snapshots before this entry; 0 if it concerns the present state
+ * @param replacedAt the divergence concerns only snapshots before this entry; 0 if it concerns the current state
  * @param copiedAt the last entry of the latest snapshot from another member; 0 if none is known
  */
 public record DivergenceMarker(Divergence divergence, long replacedAt, long copiedAt) {
@@ -43,7 +44,9 @@ public record DivergenceMarker(Divergence divergence, long replacedAt, long copi
         return note.isEmpty() ? Optional.empty() : Optional.of(decode(node, note));
     }
 
-    /** The note of a replica that agrees with the others. It bars the snapshots before {@code replacedAt}, if any. */
+    /**
+     * The marker of a replica that agrees with the others. Snapshots before {@code replacedAt} remain marked as wrong.
+     */
     static DivergenceMarker ofAgreeing(NodeId node, long replacedAt, long copiedAt) {
         long barredBefore = Math.max(1, replacedAt);
         String text = node

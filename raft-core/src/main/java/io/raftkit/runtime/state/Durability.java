@@ -24,7 +24,7 @@ public record Durability(boolean isLogDurable, boolean areSnapshotsDurable, bool
         return logOutlastsSnapshots() && !isStateOnDisk;
     }
 
-    /** The limits of a mix of durable stores and others, to follow the name of the node; empty if there are none. */
+    /** A warning if only some stores are durable, worded to follow the node's name; otherwise empty. */
     public Optional<String> warning() {
         if (keepsWholeLog()) {
             return Optional.of("has a durable log but no durable snapshot store, so it keeps its whole log, which grows"

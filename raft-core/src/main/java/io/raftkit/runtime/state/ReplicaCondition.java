@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica may do with its state right now (ADR 0031). Its log and its vote count in every condition, and it leads
- * if no other voter can. Immutable; {@link ConditionTracker} has the current value.
+ * What a replica may do with its state right now (ADR 0031). Its log and its vote count in every condition, and it
+ * leads if no other voter can. Immutable; {@link ConditionTracker} has the current value.
  *
  * @param damage describes the corrupt files of the state; null if there are none
  * @param divergence how the replica differs from other members; null if they agree
@@ -37,7 +37,7 @@ public record ReplicaCondition(
         FETCHING
     }
 
-    /** Whether the state is that after a whole entry, so that queries, timers and captures may use it. */
+    /** Whether the state is complete and consistent with an entry, so that queries, timers and captures may use it. */
     public boolean canRead() {
         return content == Content.INTACT || content == Content.CORRUPT;
     }
@@ -50,7 +50,10 @@ public record ReplicaCondition(
         return canRead() && activity != Activity.FETCHING;
     }
 
-    /** A snapshot of a corrupt state would displace an intact snapshot, and any snapshot the one being fetched. */
+    /**
+     * False for a corrupt state, whose snapshot would displace an intact one, and during a rebuild, when a new snapshot
+     * would displace the one being fetched.
+     */
     public boolean canSnapshot() {
         return content == Content.INTACT && activity == Activity.APPLYING;
     }
@@ -106,7 +109,7 @@ public record ReplicaCondition(
         return new ReplicaCondition(Content.RESTORING, activity, damage, divergence);
     }
 
-    /** The node has restored its own snapshot, which ends no doubt. */
+    /** The condition after the node has restored its own snapshot, which clears neither corruption nor divergence. */
     ReplicaCondition restored() {
         require(isRestoring(), "no restore has begun");
         return new ReplicaCondition(damage == null ? Content.INTACT : Content.CORRUPT, activity, damage, divergence);
@@ -118,7 +121,7 @@ public record ReplicaCondition(
         return new ReplicaCondition(Content.INTACT, activity, null, null);
     }
 
-    /** Applying stays paused if it already is. */
+    /** The condition at the start of a rebuild. If applying is paused already, it stays paused. */
     ReplicaCondition choosingSource() {
         return activity == Activity.FETCHING
                 ? this

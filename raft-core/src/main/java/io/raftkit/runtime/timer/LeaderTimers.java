@@ -45,7 +45,7 @@ public final class LeaderTimers {
     private final EventReporter reporter;
     private final ConditionTracker condition;
 
-    /** One for each state machine. They take turns, so that one that is stuck or busy delays no other. */
+    /** One lane per state machine. Lanes take turns, so that a stuck or busy lane delays no other. */
     private final List<TimerLane> lanes = new ArrayList<>();
 
     /** The times of the scheduled checks, which a loop cannot cancel. */
@@ -80,7 +80,7 @@ public final class LeaderTimers {
         });
     }
 
-    /** Notes a change of role or term. On the raft loop, after it was reported. */
+    /** Records a change of role or term. On the raft loop, after it was reported. */
     public void roleChanged(NodeStatus status) {
         leadingTerm = status.isLeader() ? status.term() : 0;
         if (hasHadTimers) {
@@ -168,7 +168,7 @@ public final class LeaderTimers {
         }
     }
 
-    /** Half of the time, because that of the log may run at twice the normal speed (ADR 0021). */
+    /** Half of the remaining time, because log timestamps may advance at twice the normal speed (ADR 0021). */
     private static long waitNanos(long millisLeft) {
         return TimeUnit.MILLISECONDS.toNanos(Math.min(millisLeft - millisLeft / 2, MAX_WAIT_MILLIS));
     }

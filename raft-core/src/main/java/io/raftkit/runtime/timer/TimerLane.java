@@ -14,13 +14,15 @@ import org.slf4j.LoggerFactory;
 final class TimerLane {
     private static final Logger LOG = LoggerFactory.getLogger(TimerLane.class);
 
-    /** Between two commands of timers. */
+    /** The minimum pause between two timer commands. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RISK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A command that works in portions leaves the same timer behind. After so many, it counts as having no effect. */
+    /**
+     * How often the same timer may fire in a row before it counts as stuck. Commands that work in batches repeat it.
+     */
     private static final int MAX_REPEATS = 100;
 
     private final String subject;
@@ -62,7 +64,10 @@ final class TimerLane {
         try {
             timer = source.nextTimer().orElse(null);
         } catch (Throwable e) {
-            failed("nextTimer() or the codec throws " + e.getClass().getName() + ". The log has the stack", e, now);
+            failed(
+                    "nextTimer() or the codec throws " + e.getClass().getName() + ". See the logged stack trace",
+                    e,
+                    now);
             return null;
         }
         if (timer == null || timer.dueAt() > timeOfLog) {
@@ -89,7 +94,10 @@ final class TimerLane {
         }
     }
 
-    /** The risk leaves out the message, which may quote the command: the role monitor sees risks. */
+    /**
+     * Records a failed command. The risk omits the exception's message, which may quote the command, because users with
+     * the role {@code monitor} can read risks.
+     */
     void refused(Throwable cause, long now) {
         failed(
                 "a command fails with " + cause.getClass().getSimpleName() + ". The log has the reason; if the command"
@@ -105,7 +113,7 @@ final class TimerLane {
         backoff = Math.min(2 * Math.max(backoff, PAUSE_NANOS), MAX_BACKOFF_NANOS);
         retryAt = now + backoff;
         String description = subject + " are stuck: " + reason;
-        if (now - failingSince >= MAX_BACKOFF_NANOS && !isLogged) { // not for the moment of a handover
+        if (now - failingSince >= MAX_BACKOFF_NANOS && !isLogged) { // ignores a brief leadership transfer
             isLogged = true;
             LOG.warn("{}", description, cause);
         }

@@ -102,7 +102,10 @@ final class ActivationWait {
         return phase == Phase.ALONE || (phase == Phase.STARTED && mayAllRunNewCode(applied)) ? phase : Phase.NONE;
     }
 
-    /** A leader that has kept its term rules out a restart of all members, so their declarations are current. */
+    /**
+     * Whether all members might run the new version. If the leader's term is unchanged, not all members have restarted,
+     * so their declarations can be trusted.
+     */
     private boolean mayAllRunNewCode(Configuration applied) {
         return availability.termOfLeader() != termAtStart
                 || rollout.awaited(applied).stream().allMatch(settings.self()::equals);

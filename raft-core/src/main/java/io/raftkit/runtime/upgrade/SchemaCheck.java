@@ -29,24 +29,24 @@ public final class SchemaCheck {
     private final NodeSettings settings;
     private final NodePorts ports;
     private final RecoveredLog log;
-    private final LocalSchemas shapes;
+    private final LocalSchemas schemas;
     private final Rollout rollout;
 
     /** Whether a command or a declaration follows the snapshot. */
     private boolean isUsed;
 
     @Inject
-    SchemaCheck(NodeSettings settings, NodePorts ports, RecoveredLog log, LocalSchemas shapes, Rollout rollout) {
+    SchemaCheck(NodeSettings settings, NodePorts ports, RecoveredLog log, LocalSchemas schemas, Rollout rollout) {
         this.settings = settings;
         this.ports = ports;
         this.log = log;
-        this.shapes = shapes;
+        this.schemas = schemas;
         this.rollout = rollout;
     }
 
-    /** Compares with the shapes in force at the end of the log, whose last configuration is {@code latest}. */
+    /** Compares with the active schemas at the end of the log, whose last configuration is {@code latest}. */
     public void run(StartingPoint start, Configuration latest) {
-        if (!shapes.areKnown() || !start.hasState() || latest.levels().features() < Levels.SHAPES) {
+        if (!schemas.areKnown() || !start.hasState() || latest.levels().features() < Levels.SHAPES) {
             rollout.start(Declarations.NONE, latest);
             return;
         }
@@ -55,10 +55,10 @@ public final class SchemaCheck {
         Declarations last = snapshot == null
                 ? follow(first, latest, LogId.ZERO)
                 : follow(first, snapshot.metadata().configuration(), snapshot.lastIncluded());
-        // A backup brings the declarations of its former cluster along.
+        // A backup contains the declarations of its former cluster's members, which no longer apply.
         boolean areFormer = snapshot != null && isBackup(snapshot) && !isUsed;
         rollout.requireCompatibleWith(areFormer ? new Declarations(last.inForce(), Map.of(), Set.of()) : last);
-        shapes.requireRestorable(first.inForce());
+        schemas.requireRestorable(first.inForce());
         rollout.start(last, latest);
     }
 
@@ -79,7 +79,10 @@ public final class SchemaCheck {
         }
     }
 
-    /** An entry need not be committed: shapes come into force only after all members have had them. */
+    /**
+     * The declarations at the end of the log. Uncommitted entries count, because schemas become active only after all
+     * members have declared them.
+     */
     private Declarations follow(Declarations first, Configuration ofFirst, LogId after) {
         Declarations declarations = first;
         Configuration configuration = ofFirst;

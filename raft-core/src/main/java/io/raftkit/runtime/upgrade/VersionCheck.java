@@ -35,7 +35,7 @@ public final class VersionCheck {
         return featuresInUse;
     }
 
-    /** Fails the node if the configuration has a later version in force than this node declares. */
+    /** Fails the node if the configuration's active version is later than this node's. */
     public void check(Configuration configuration) {
         ofHost.record(settings, configuration);
         int features = configuration.levels().features();

@@ -31,7 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Declares this node's application version and shapes (ADR 0055), on the apply loop. Each step waits for the one before:
+ * Declares this node's application version and schemas (ADR 0055), on the apply loop. Each step waits for the one
+ * before:
  *
  * <pre>
  *   catch up    apply all that a linearizable read would see
@@ -47,7 +48,7 @@ public final class VersionDeclarer {
     private static final int SNAPSHOT_RETRY_TIMEOUTS = 30;
 
     private final NodeSettings settings;
-    private final LocalSchemas shapes;
+    private final LocalSchemas schemas;
     private final Declaration own;
     private final Rollout rollout;
     private final ReplicatedState state;
@@ -75,7 +76,7 @@ public final class VersionDeclarer {
     @Inject
     VersionDeclarer(
             NodeSettings settings,
-            LocalSchemas shapes,
+            LocalSchemas schemas,
             Rollout rollout,
             ReplicatedState state,
             Applier applier,
@@ -91,8 +92,8 @@ public final class VersionDeclarer {
             Lifecycle lifecycle,
             NodeLoops loops) {
         this.settings = settings;
-        this.shapes = shapes;
-        this.own = shapes.declaration();
+        this.schemas = schemas;
+        this.own = schemas.declaration();
         this.rollout = rollout;
         this.state = state;
         this.applier = applier;
@@ -134,23 +135,23 @@ public final class VersionDeclarer {
         }
         activation.update(configuration);
         boolean hasLevel = configuration.levels().features() >= Levels.SHAPES;
-        boolean hasShapes = shapes.areKnown() || !declared.equals(Declarations.NONE);
+        boolean hasSchemas = schemas.areKnown() || !declared.equals(Declarations.NONE);
         if (isBusy) {
             return;
         }
-        if (!hasShapes && !rollout.isAheadOf(configuration)) {
+        if (!hasSchemas && !rollout.isAheadOf(configuration)) {
             saveStateIfDue();
             return;
         }
         boolean holds = settings.holdsVersion() && rollout.isAheadOf(configuration);
         boolean isHeld = declared.holders().contains(settings.self());
-        // A backup brings the declarations of its former cluster along. Any further one clears them.
+        // A backup contains the declarations of its former cluster's members. Declaring again removes them.
         boolean isDeclared = own.equals(declared.members().get(settings.self()))
                 && (holds || !isHeld)
                 && declared.members().keySet().stream().allMatch(configuration::concerns);
         if (!rollout.hasCaughtUp()) {
             step(reads::catchUp, this::caughtUp, settings.config().heartbeatInterval());
-        } else if (hasLevel && (hasShapes || holds) && !isDeclared) {
+        } else if (hasLevel && (hasSchemas || holds) && !isDeclared) {
             declare(configuration, holds);
         } else {
             if (hasLevel ? !isHeld : !holds) {
@@ -196,10 +197,10 @@ public final class VersionDeclarer {
         }
     }
 
-    /** The next version may no longer have the fields or the behaviour that earlier commands need. */
+    /** Saves the state after an activation, so that the next version need not replay commands of older versions. */
     private void saveStateIfDue() {
-        // A state machine on bytes may have an empty capture, unless its state has come from one.
-        boolean canCapture = shapes.areKnown() || state.restoredIndex() > 0;
+        // An untyped state machine may have an empty capture, unless it was restored from a snapshot.
+        boolean canCapture = schemas.areKnown() || state.restoredIndex() > 0;
         if (!canCapture
                 || state.levels().features() < Levels.SHAPES
                 || !state.precedesVersionInForce()

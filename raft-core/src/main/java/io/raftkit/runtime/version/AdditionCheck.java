@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Fails the entry that makes a declared state use what is not in force (ADR 0056). It runs after {@code apply}, so the
- * application cannot catch the failure.
+ * Fails the entry that makes a declared state use a field or value that is not active yet (ADR 0056). It runs after
+ * {@code apply}, so the application cannot catch the failure.
  *
- * @param states those whose shapes differ from the ones in the scope
+ * @param states the states whose schemas differ from the ones in the scope
  */
 public record AdditionCheck(List<DescribedState> states, SnapshotScope scope) {
     /** Applies an entry, and returns its result. */
@@ -28,7 +28,7 @@ public record AdditionCheck(List<DescribedState> states, SnapshotScope scope) {
         boolean isRaised = scope.ownVersion() > scope.versionInForce();
         int version = isRaised ? scope.ownVersion() : scope.versionInForce() + 1;
         throw new StateMachineException(
-                "the state uses " + addition + " before it is in force, so replicas would differ. "
+                "the state uses " + addition + " before it is active, so replicas would differ. "
                         + (isRaised ? "Guard" : "Raise applicationVersion to " + version + ", and guard")
                         + " its use: if (context.applicationVersion() >= " + version + ") { .. }. Nothing is lost");
     }

@@ -8,12 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a member's application is able to apply.
+ * The application version and the schemas that a member supports.
  *
- * @param parts one for each state machine, the unnamed one first; none if no shape is known
+ * @param parts the schemas of each state machine, the unnamed one first; empty if no schema is known
  */
 public record Declaration(int version, List<MachineSchemas> parts) {
-    /** A single state machine gets a name when it becomes the first of several. */
+    /**
+     * The schemas of a state machine. The first one also matches an unnamed one, because a single state machine gets a
+     * name when others are added.
+     */
     MachineSchemas part(String name, boolean isFirst) {
         if (isFirst
                 && !parts.isEmpty()
@@ -51,7 +54,7 @@ public record Declaration(int version, List<MachineSchemas> parts) {
         int length = source.readInt();
         byte[] shape = source.readNBytes(Math.max(0, length));
         if (shape.length != length) {
-            throw new IOException("a recorded shape is incomplete");
+            throw new IOException("a recorded schema is incomplete");
         }
         return Bytes.wrap(shape);
     }

@@ -26,9 +26,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the members have declared in the log, and what is in force. Part of the replicated state, and immutable.
+ * The version and schemas that each member has declared in the log. Part of the replicated state, and immutable.
  *
- * @param inForce null until the first is recorded
+ * @param inForce the active declaration; null until one is recorded
  * @param holders the members whose declaration waits for an operator
  */
 public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaration> members, Set<NodeId> holders) {
@@ -89,7 +89,7 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
         return new Declarations(new Declarations(inForce, declared, holding).agreed(configuration), declared, holding);
     }
 
-    /** A member that is re-added with an empty disk has yet to show that it can reach the present state. */
+    /** Whether the member was re-added with an empty disk. It must then catch up and declare its version again. */
     private static boolean isReplaced(NodeId id, @Nullable Configuration before, Configuration now) {
         return before != null
                 && now.member(id)
@@ -110,8 +110,9 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
     }
 
     /**
-     * The shapes of the version in force, once all members that run it agree. A majority is enough for the first, which
-     * changes nothing, and protects a cluster with an absent member.
+     * The active declaration, which changes once all members that run the active version agree on its schemas. The very
+     * first needs only a majority: it changes no behaviour, and a cluster with an absent member still gets schema
+     * checks.
      */
     private @Nullable Declaration agreed(Configuration configuration) {
         int version = configuration.levels().application();
@@ -139,7 +140,7 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
         return voters.stream().map(members::get).filter(declaration::equals).count() > voters.size() / 2;
     }
 
-    /** The members without such a declaration. */
+    /** The members that have no declaration that satisfies {@code wanted}. */
     public List<NodeId> lacking(Predicate<Declaration> wanted, Configuration configuration) {
         return Stream.concat(configuration.members().stream(), configuration.outgoing().stream())
                 .map(Member::id)
@@ -158,7 +159,8 @@ public record Declarations(@Nullable Declaration inForce, Map<NodeId, Declaratio
         }
         return Set.copyOf(members.values()).size() == 1
                 ? Optional.empty()
-                : Optional.of("the members have different commands or states under this number. Deploy one build");
+                : Optional.of("the members have different commands or states under the same"
+                        + " applicationVersion. Deploy one build");
     }
 
     /** Writes each distinct declaration once: members mostly have the same. */

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The version and shapes of this node's application, and how they compare with recorded ones. From any thread. */
+/** The version and schemas of this node's application, and how they compare with recorded ones. From any thread. */
 @NodeScope
 public final class LocalSchemas {
     private record Layer(String name, boolean isFirst, SchemaProvider types) {
@@ -55,7 +55,7 @@ public final class LocalSchemas {
             risks.begin(
                     "shapes",
                     Risk.Kind.SETUP,
-                    settings + " cannot check upgrades: the shapes of its types have " + bytes
+                    settings + " cannot check upgrades: the schemas of its types have " + bytes
                             + " bytes. Raise the limit of the transport (maxFrameBytes) on all servers");
         }
     }
@@ -70,7 +70,8 @@ public final class LocalSchemas {
         List<MachineSchemas> parts = new ArrayList<>();
         application.partsByName().forEach((name, part) -> {
             List<SchemaProvider> found = application.stack().schemasIn(part);
-            // Several in a user's wrapper have no names by which a later version could find them.
+            // Several providers inside a user's wrapper are ignored: a later version could not match them without
+            // names.
             Optional<SchemaProvider> only = found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
             only.ifPresent(types -> layers.add(new Layer(name, parts.isEmpty(), types)));
             parts.add(new MachineSchemas(
@@ -89,14 +90,14 @@ public final class LocalSchemas {
         return declaration;
     }
 
-    /** Whether any type describes itself. */
+    /** Whether any state machine provides schemas. */
     public boolean areKnown() {
         return !layers.isEmpty();
     }
 
-    /** The check for entries at which these levels and shapes are in force; null if they need none. */
+    /** The check for entries at which these levels and schemas are active; null if they need none. */
     public @Nullable AdditionCheck additionCheck(Levels levels, @Nullable Declaration inForce) {
-        // Shapes can come into force later than their version, whose guards are open by then.
+        // A version can become active before its schemas are recorded, and its code may use the additions by then.
         if (inForce == null || inForce.version() < levels.application()) {
             return null;
         }
@@ -109,7 +110,7 @@ public final class LocalSchemas {
         return changed.isEmpty() ? null : new AdditionCheck(changed, scope(levels, inForce));
     }
 
-    /** Why a snapshot would lose values that the version in force may need; null if it would not. */
+    /** Why a snapshot would lose values that the active version may need; null if it would not. */
     public @Nullable String objectionToSnapshot(Levels levels, @Nullable Declaration inForce) {
         if (inForce == null || declaration.version() <= levels.application()) {
             return null;
@@ -120,7 +121,7 @@ public final class LocalSchemas {
                 : "version " + declaration.version() + " drops " + String.join(" and ", lost)
                         + " from the state, which a rollback to version " + inForce.version() + " may need."
                         + " Snapshots and backups resume when version " + declaration.version() + " comes into force,"
-                        + " or at once if @JsonIgnoreProperties on the record says that the values may go";
+                        + " or at once if @JsonIgnoreProperties on the record allows dropping the values";
     }
 
     /** The differences of one kind between the declared states and recorded ones. */
@@ -140,14 +141,14 @@ public final class LocalSchemas {
                 .toList();
     }
 
-    /** A hash of the shapes of the declared states; 0 if there are none. */
+    /** A hash of the schemas of the declared states; 0 if there are none. */
     public int hashOfStates() {
         CRC32C hash = new CRC32C();
         declaration.parts().forEach(part -> hash.update(part.state().asByteBuffer()));
         return (int) hash.getValue();
     }
 
-    /** Why commands of a recorded shape would be read wrongly. */
+    /** Why commands of a recorded schema would be read wrongly. */
     public List<String> conflictsInCommands(Declaration recorded) {
         return changes(recorded, SchemaProvider::commandType, MachineSchemas::commands)
                 .filter(change -> change.kind() == Change.Kind.CONFLICT)
@@ -155,7 +156,10 @@ public final class LocalSchemas {
                 .toList();
     }
 
-    /** Without a higher version, a lost field may as well belong to a later build, which uses it. */
+    /**
+     * Why this application would misread a state with the recorded schema. A missing field is a conflict unless the
+     * version was raised, because a newer build may have written that field.
+     */
     private List<String> conflictsInState(Declaration recorded) {
         boolean isLater = declaration.version() > recorded.version();
         return changes(recorded, SchemaProvider::stateType, MachineSchemas::state)
@@ -184,7 +188,7 @@ public final class LocalSchemas {
         });
     }
 
-    /** Throws an exception if this application would misread the commands or the state of the shapes in force. */
+    /** Throws an exception if this application would misread the commands or the state of the active schemas. */
     public void requireCompatibleWith(@Nullable Declaration inForce) {
         if (inForce != null && isComparable(inForce)) {
             List<String> conflicts = new ArrayList<>(conflictsInCommands(inForce));
@@ -193,7 +197,7 @@ public final class LocalSchemas {
         }
     }
 
-    /** Throws an exception if this application would misread a snapshot with these shapes. */
+    /** Throws an exception if this application would misread a snapshot with these schemas. */
     public void requireRestorable(@Nullable Declaration ofSnapshot) {
         if (ofSnapshot != null && isComparable(ofSnapshot)) {
             refuse(
@@ -203,7 +207,7 @@ public final class LocalSchemas {
         }
     }
 
-    /** A node that is older than the version in force stops for that reason. */
+    /** False for a newer version's schemas. The version check stops such an outdated node, with its own error. */
     private boolean isComparable(Declaration recorded) {
         return recorded.version() <= declaration.version();
     }
@@ -215,7 +219,7 @@ public final class LocalSchemas {
         }
     }
 
-    /** What an application with other shapes, or with these, would lose of a command. */
+    /** The most serious loss of data if an application with the schemas of {@code reader} decodes the command. */
     public Optional<Change> lossAt(Bytes command, Declaration reader) {
         return CommandProbe.arrivals(machine, command).stream()
                 .flatMap(arrival -> layers.stream()
@@ -236,7 +240,7 @@ public final class LocalSchemas {
         return scope(new Levels(Levels.NEWEST, declaration.version()), declaration);
     }
 
-    /** The scope of a snapshot at whose last entry these levels and shapes are in force. */
+    /** The scope of a snapshot at whose last entry these levels and schemas are active. */
     public SnapshotScope scope(Levels levels, @Nullable Declaration inForce) {
         Map<Described, Bytes> recorded = new HashMap<>();
         for (Layer layer : layers) {

@@ -3,7 +3,7 @@ package io.raftkit.runtime.version;
 import io.raftkit.model.Bytes;
 
 /**
- * The encoded shapes of one state machine; empty where a type cannot describe itself.
+ * The encoded schemas of one state machine; empty where a type cannot describe itself.
  *
  * @param name empty for a state machine that does not share its log
  */

@@ -26,19 +26,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far this node's version and shapes have come, and which commands must wait for them. Written on the apply loop,
- * read from any thread.
+ * Tracks the activation of this node's version and schemas, and refuses commands that other members cannot read yet.
+ * Written on the apply loop, read from any thread.
  */
 @NodeScope
 public final class Rollout {
-    /** Election timeouts for which a node waits for the first declaration of the earlier version beside it. */
+    /**
+     * Election timeouts for which a new member waits until a member with the older, active version declares its
+     * schemas.
+     */
     private static final int TIMEOUTS_FOR_FIRST_SHAPES = 3;
 
-    /** The declarations, and those of them whose shapes are not this node's. */
+    /** The declarations, and those of them whose schemas are not this node's. */
     private record View(Declarations all, List<Declaration> others) {}
 
     private final NodeSettings settings;
-    private final LocalSchemas shapes;
+    private final LocalSchemas schemas;
     private final Declaration own;
     private final EventLoop clock;
     private final Incarnation incarnation;
@@ -54,20 +57,20 @@ public final class Rollout {
     /** The schemas of a restored backup whose commands this version would misread; null if there are none. */
     private volatile @Nullable Declaration ofOldBackup;
 
-    /** The version that this node has offered as a first member. Only on the Raft loop. */
+    /** The version that this node has offered as an initial member. Only on the Raft loop. */
     private int firstVersion;
 
     @Inject
     Rollout(
             NodeSettings settings,
-            LocalSchemas shapes,
+            LocalSchemas schemas,
             NodeLoops loops,
             RecoveredLog log,
             ConditionTracker condition,
             HostServices hosting) {
         this.settings = settings;
-        this.shapes = shapes;
-        this.own = shapes.declaration();
+        this.schemas = schemas;
+        this.own = schemas.declaration();
         this.clock = loops.raft();
         this.incarnation = log.incarnation();
         this.condition = condition;
@@ -93,20 +96,22 @@ public final class Rollout {
         if (active.version() < own.version()
                 && !settings.holdsVersion()
                 && declared.members().values().stream().allMatch(own::equals)
-                && !shapes.conflictsInCommands(active).isEmpty()) {
-            shapes.requireRestorable(active);
+                && !schemas.conflictsInCommands(active).isEmpty()) {
+            schemas.requireRestorable(active);
             ofOldBackup = active;
         } else {
-            shapes.requireCompatibleWith(active);
+            schemas.requireCompatibleWith(active);
         }
     }
 
-    /** Whether this node has never caught up, also before a restart. A first member of a cluster begins so too. */
+    /**
+     * Whether this node has never caught up, even before a restart. Initial members of a cluster also start that way.
+     */
     public boolean isJoining() {
         return isNewMember && !hasCaughtUp();
     }
 
-    /** Notes a configuration in the log of a node that {@link #isJoining}. */
+    /** Records a configuration in the log of a node that {@link #isJoining}. */
     public void replays(Configuration configuration) {
         if (!configuration.isOf(settings.self(), incarnation)) {
             hasJoinedLater = true;
@@ -122,7 +127,7 @@ public final class Rollout {
         view = new View(
                 latest,
                 Stream.concat(Stream.ofNullable(latest.inForce()), latest.members().values().stream())
-                        .filter(each -> shapes.areKnown() && !each.parts().equals(own.parts()))
+                        .filter(each -> schemas.areKnown() && !each.parts().equals(own.parts()))
                         .distinct()
                         .toList());
     }
@@ -143,8 +148,8 @@ public final class Rollout {
 
     /**
      * The highest version that the core may report: none if this node's declared state is proven wrong, or its version
-     * is held. A first member reports a version without a {@link #release}, but its cluster may begin with a lower one.
-     * On the Raft loop.
+     * is held. An initial member reports a version without a {@link #release}, but its cluster may begin with a lower
+     * one. On the Raft loop.
      */
     public int versionLimit(Configuration configuration) {
         if (!condition.now().canReadLinearizably()) {
@@ -163,7 +168,7 @@ public final class Rollout {
         return isReleased;
     }
 
-    /** Whether this node's version or shapes are not those in force. */
+    /** Whether this node's version or schemas are not the active ones. */
     public boolean isAheadOf(Configuration configuration) {
         Declaration inForce = view.all().inForce();
         return own.version() > configuration.levels().application()
@@ -181,13 +186,16 @@ public final class Rollout {
     public boolean isProving(Configuration configuration) {
         boolean waitsForOthers = (isReleased && configuration.members().size() > 1 && !isDeclaredByAll(configuration))
                 || view.all().holders().contains(settings.self());
-        return (isAheadOf(configuration) && !waitsForOthers && isWithin(1)) || lacksShapesInForce(configuration);
+        return (isAheadOf(configuration) && !waitsForOthers && isWithin(1)) || lacksActiveSchemas(configuration);
     }
 
-    /** A new member has yet to receive them, and in a cluster that begins with two versions, they come a moment late. */
-    private boolean lacksShapesInForce(Configuration configuration) {
+    /**
+     * Whether this node still awaits the active schemas. A new member has yet to receive them, and a cluster that is
+     * bootstrapped with two versions records them slightly late.
+     */
+    private boolean lacksActiveSchemas(Configuration configuration) {
         Declarations all = view.all();
-        if (own.equals(all.inForce()) || !shapes.areKnown()) {
+        if (own.equals(all.inForce()) || !schemas.areKnown()) {
             return false;
         }
         if (isJoining() && !configuration.members().isEmpty() && !configuration.isVoter(settings.self(), incarnation)) {
@@ -218,8 +226,8 @@ public final class Rollout {
     }
 
     /**
-     * Whether it is too early to refuse a command for what is not in force. A session repeats its commands, so it also
-     * waits for members that have started at the same time.
+     * Whether an activation may be imminent, so that a command that needs it should get a retryable error. Sessions
+     * retry anyway, so they also wait for members that have started at the same time.
      */
     public boolean isUndecided(NodeStatus status, boolean isOfSession) {
         return status.leader() == null
@@ -230,17 +238,17 @@ public final class Rollout {
     /** Whether commands need no {@link #requireReadable}. Cheap. */
     public boolean isUniform() {
         View present = view;
-        return !shapes.areKnown()
+        return !schemas.areKnown()
                 || (present.all().inForce() != null && present.others().isEmpty());
     }
 
     /** Throws an exception if the active version, or a majority of the voters, cannot read a command. */
     public void requireReadable(Bytes command, NodeStatus status, boolean isOfSession) {
         Configuration configuration = status.configuration();
-        if (lacksShapesInForce(configuration)) {
+        if (lacksActiveSchemas(configuration)) {
             throw new NotLeaderException(settings + " does not know yet which commands the other members read", null);
         }
-        // Before the view is read: the shapes may come into force while the command is compared with the former ones.
+        // Before the view is read: the schemas may become active while the command is compared with the former ones.
         boolean isUndecided = isUndecided(status, isOfSession);
         View present = view;
         Declaration backup = ofOldBackup;
@@ -252,7 +260,7 @@ public final class Rollout {
         }
         for (Declaration reader : present.others()) {
             Change loss = mustRead(reader, present.all(), configuration)
-                    ? shapes.lossAt(command, reader).orElse(null)
+                    ? schemas.lossAt(command, reader).orElse(null)
                     : null;
             if (loss != null && !isHarmless(loss, command, reader, present.all())) {
                 String reason = "the command uses " + loss.text() + ", " + whyNot(reader, present.all(), configuration);
@@ -262,8 +270,9 @@ public final class Rollout {
     }
 
     /**
-     * A minority cannot disable a command of the active version: it fetches a snapshot instead of applying the command.
-     * A majority must be able to go on by itself, because the members that could give it a snapshot may fail.
+     * Whether members with this declaration must be able to read every new command. A minority need not: it fetches a
+     * snapshot instead of applying the command. A majority must, because the members that could send it a snapshot may
+     * fail.
      */
     private static boolean mustRead(Declaration reader, Declarations all, Configuration configuration) {
         int version = configuration.levels().application();
@@ -273,12 +282,15 @@ public final class Rollout {
                 && (!isActiveKnown || reader.equals(active) || all.hasMajority(reader, configuration));
     }
 
-    /** A later version ignores the fields that it has removed. The one in force must not ignore what this one reads. */
+    /**
+     * Whether the reader may lose this data. A later version may drop fields that it has removed, but the active
+     * version must not ignore a field that this version reads.
+     */
     private boolean isHarmless(Change loss, Bytes command, Declaration reader, Declarations all) {
         return switch (loss.kind()) {
             case ADDITION -> true;
             case IGNORED_FIELD ->
-                !reader.equals(all.inForce()) || shapes.lossAt(command, own).isPresent();
+                !reader.equals(all.inForce()) || schemas.lossAt(command, own).isPresent();
             case LOST_FIELD -> reader.version() > own.version();
             case LOST_VALUE, CONFLICT -> false;
         };
@@ -288,8 +300,8 @@ public final class Rollout {
         List<NodeId> members = all.lacking(each -> !each.equals(reader), configuration);
         if (members.isEmpty()) {
             return all.holders().isEmpty()
-                    ? "which is not in force yet: send it once all members run the same build"
-                    : "which is not in force yet: send it once the new version is confirmed";
+                    ? "which is not active yet: send it once all members run the same build"
+                    : "which is not active yet: send it once the new version is confirmed";
         }
         return "which the members " + members + " do not know: send it once all members know it. A new field that is"
                 + " 0 or false counts as used, unless it has @Since";
@@ -303,12 +315,12 @@ public final class Rollout {
         return isHeld && hasCaughtUp() && isAheadOf(configuration);
     }
 
-    /** The members that have not declared this node's version and shapes; none if those are in force. */
+    /** The members that have not declared this node's version and schemas; none if those are active. */
     public List<NodeId> awaited(Configuration configuration) {
         return isAheadOf(configuration) ? view.all().lacking(own::equals, configuration) : List.of();
     }
 
-    /** What this node's version waits for, unless the leader reports that. */
+    /** A risk that explains why this node's version is not active yet; empty if the leader reports the reason. */
     public Optional<Risk> risk(Configuration configuration) {
         Declarations all = view.all();
         if (!hasCaughtUp() || !isAheadOf(configuration)) {
@@ -319,7 +331,7 @@ public final class Rollout {
                     Risk.Kind.VERSION_HELD,
                     settings + " holds application version " + own.version()
                             + " (holdVersion): run 'raftkit version confirm " + own.version()
-                            + "' once you need no way back"));
+                            + "' once you no longer need to roll back"));
         }
         List<NodeId> others = awaited(configuration);
         return own.version() > configuration.levels().application() || others.isEmpty()

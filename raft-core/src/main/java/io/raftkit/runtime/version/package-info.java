@@ -1,4 +1,4 @@
-/** Internal: the versions and shapes that members have declared, and those in force (ADR 0055). */
+/** Internal: the versions and schemas that members have declared, and the active ones (ADR 0055). */
 @NullMarked
 package io.raftkit.runtime.version;
 
