@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reports how other first members differ from a {@link Newcomer}, whenever that changes or ends. */
+/** Reports conflicts between the member list or backup of a {@link Newcomer} and those of the other initial members. */
 final class BootstrapConflicts {
     private final Server server;
     private final List<Endpoint> members;

@@ -16,7 +16,7 @@ final class Candidate extends Role {
     }
 
     /**
-     * Begins a new term and votes for itself. RequestVote leaves only when term and vote are durable.
+     * Starts a new term and votes for itself. RequestVote leaves only when term and vote are durable.
      *
      * @param isTransfer whether the leader has asked for this election with TimeoutNow
      */

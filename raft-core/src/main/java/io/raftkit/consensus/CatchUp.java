@@ -21,7 +21,8 @@ final class CatchUp {
     }
 
     /**
-     * Notes that the server has all entries up to {@code matchIndex}, while the leader's log ends at {@code lastIndex}.
+     * Records that the server has all entries up to {@code matchIndex}, while the leader's log ends at
+     * {@code lastIndex}.
      */
     void progressed(long matchIndex, long lastIndex, long now) {
         if (!isDone && matchIndex >= target) {

@@ -46,13 +46,13 @@ final class CommandClock {
         }
     }
 
-    /** From the next reading on, runs so far ahead of the wall clock. */
+    /** Moves the clock {@code millis} ahead of the wall clock, from the next reading on. For tests. */
     void skipTo(long millis) {
         ceiling += millis * NANOS_PER_MILLI - skipped;
         skipped = millis * NANOS_PER_MILLI;
     }
 
-    /** Notes a timestamp in the log. */
+    /** Records a timestamp in the log. */
     void logged(long millis) {
         long nanos = millis * NANOS_PER_MILLI;
         floor = Math.max(floor, nanos);

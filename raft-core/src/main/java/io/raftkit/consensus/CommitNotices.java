@@ -13,12 +13,15 @@ package io.raftkit.consensus;
  * </pre>
  */
 final class CommitNotices {
-    /** An entry that follows the last commit within this time is quick. A busy leader waits as long for one. */
+    /**
+     * An entry counts as quick if it follows the last commit within this time. A busy leader delays its notice this
+     * long.
+     */
     static final long DELAY_NANOS = 5_000_000;
 
     /**
-     * A leader is busy after so many quick entries in a row. Clients that write again only after a follower has seen
-     * their write look the same, and are delayed once in so many writes.
+     * A leader is busy after this many quick entries in a row. Clients that write again only after a follower has seen
+     * their write look the same, and are delayed once in this many writes.
      */
     static final int QUICK_UNTIL_BUSY = 32;
 
@@ -29,7 +32,7 @@ final class CommitNotices {
 
     private int quick;
 
-    /** Notes that the leader has appended entries. */
+    /** Records that the leader has appended entries. */
     void appended(long now) {
         if (idleSince != NEVER) {
             quick = now - idleSince < DELAY_NANOS ? Math.min(quick + 1, QUICK_UNTIL_BUSY) : 0;
@@ -37,7 +40,7 @@ final class CommitNotices {
         }
     }
 
-    /** Notes that all entries are committed, and returns whether to send the commit index now. */
+    /** Records that all entries are committed, and returns whether to send the commit index now. */
     boolean allCommitted(long now) {
         idleSince = Math.min(idleSince, now);
         if (now >= deadline()) {

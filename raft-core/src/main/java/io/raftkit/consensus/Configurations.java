@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configurations in the log. The latest is in force as soon as it is appended; truncating its entry restores the
- * one before (§6).
+ * The configurations in the log. The latest is active as soon as it is appended; truncating its entry restores the one
+ * before (§6).
  */
 final class Configurations {
     /** A configuration and the index of its entry. */
@@ -81,13 +81,13 @@ final class Configurations {
         return at.configuration().members().stream().map(Member::incarnation);
     }
 
-    /** The configuration in force; null before the cluster is bootstrapped. */
+    /** The current configuration; null before the cluster is bootstrapped. */
     @Nullable
     At latest() {
         return history.peekLast();
     }
 
-    /** Whether the entry at {@code index} has the configuration in force, or later entries have only raised levels. */
+    /** Whether the entry at {@code index} has the current configuration, or later entries have only raised levels. */
     boolean isCurrentExceptLevels(long index) {
         Configuration later = null;
         for (Iterator<At> fromLast = history.descendingIterator(); fromLast.hasNext(); ) {
@@ -116,7 +116,7 @@ final class Configurations {
     }
 
     /**
-     * Whether any configuration satisfies {@code condition} that is in force, or that truncating uncommitted entries
+     * Whether {@code condition} holds for the current configuration, or for any that truncating uncommitted entries
      * could restore.
      */
     boolean anyFrom(long commitIndex, Predicate<Configuration> condition) {

@@ -149,7 +149,7 @@ public sealed interface Effect {
     /**
      * An administrative request has succeeded.
      *
-     * @param index the entry that holds the configuration in force
+     * @param index the entry that holds the current configuration
      */
     record Done(RequestId request, long index) implements Effect {
         @Override
@@ -200,7 +200,7 @@ public sealed interface Effect {
         }
     }
 
-    /** A new configuration is in force. */
+    /** A new configuration is active. */
     record Reconfigured(Configuration configuration) implements Effect {
         @Override
         public void accept(Visitor visitor) {
@@ -228,12 +228,12 @@ public sealed interface Effect {
     }
 
     /**
-     * This server and others were given different first members, so that no cluster can begin.
+     * This server and others were given different initial members, so that no cluster can begin.
      *
      * @param differences one for each member that differs; empty once all lists agree
      */
     record MembersDiffer(List<String> differences, boolean areOfBackups) implements Effect {
-        /** The differences are in the lists, not in the backups from which the members were restored. */
+        /** Reports differences between member lists, as opposed to differences between restored backups. */
         public MembersDiffer(List<String> differences) {
             this(differences, false);
         }

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class FailureDetector {
     private static final int MIN_TIMEOUTS = 2;
 
-    /** A state machine that runs on the raft loop keeps its node from answering while it restores a snapshot. */
+    /**
+     * Silence after a snapshot transfer counts this many times slower, because a state machine on the raft loop keeps
+     * its node from responding during the restore.
+     */
     private static final int FACTOR_AFTER_SNAPSHOT = 5;
 
     /** The count begins again with each contact, and when a voter becomes a spare. */
@@ -35,7 +38,7 @@ final class FailureDetector {
     /** Called before each heartbeat, with the time at which it was due. */
     void count(long dueAt) {
         long planned = Math.max(0, dueAt - countedAt);
-        // A quiet leader that is woken after a pause plans its heartbeat from then.
+        // An implausibly long wait includes a pause of this process, after which a quiet leader was woken. Ignore it.
         long waited = planned <= server.quietness.longestRest() ? planned : 0;
         countedAt = server.now();
         silences.keySet().removeIf(id -> followers.get(id) == null);

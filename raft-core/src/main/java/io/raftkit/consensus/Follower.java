@@ -24,7 +24,7 @@ final class Follower extends Role {
     /** Heartbeat intervals to wait for the result after granting a pre-vote. */
     private static final int HEARTBEATS_TO_WIN = 2;
 
-    /** Election timeouts without a completed write after which the leader is told. */
+    /** Election timeouts without a completed write after which this follower reports a hung disk to the leader. */
     private static final int TIMEOUTS_UNTIL_HUNG = 5;
 
     private @Nullable NodeId leader;
@@ -37,7 +37,10 @@ final class Follower extends Role {
     /** Whether this server's log is ahead of that of a server that asked for a pre-vote. */
     private boolean isAheadOfCandidate;
 
-    /** Whether this server has acknowledged a quiet mark, so that the beats of the leader's host count as contact. */
+    /**
+     * Whether this server has acknowledged a {@link QuietMessage.Mark}, so that heartbeats of the leader's host count
+     * as contact with the leader.
+     */
     private boolean isQuiet;
 
     Follower(Server server, @Nullable NodeId leader, long deadline) {
@@ -58,12 +61,12 @@ final class Follower extends Role {
     }
 
     /**
-     * Begins an election with a pre-vote. While the leader's lease lasts, it waits instead: the lease forbids this
+     * Starts an election with a pre-vote. While the leader's lease lasts, it waits instead: the lease forbids this
      * server to vote for itself, too.
      */
     @Override
     Role onDeadline() {
-        if (isQuiet) { // the mark is overdue, although the leader's host beats
+        if (isQuiet) { // the leader's quiet mark is overdue, although its host is alive
             wake(true);
             askAfter(HEARTBEATS_TO_WIN);
             return this;
@@ -85,7 +88,7 @@ final class Follower extends Role {
 
     /**
      * If a candidate's log is behind ours, it cannot win. We may then hold the only complete log, so we campaign even
-     * as a learner: the candidate counts us as a voter, by a configuration that may be in force.
+     * as a learner: the candidate counts us as a voter, by a configuration that may be active.
      */
     @Override
     public Role onRequestPreVote(Message.RequestPreVote request) {
@@ -107,8 +110,8 @@ final class Follower extends Role {
     }
 
     /**
-     * A silent host is a hint like a closed connection, unless the leader itself is still heard. A follower that knows
-     * no leader wakes the replica on a host that beats: it may be a quiet leader.
+     * Suspects the leader if its host stops sending heartbeats, unless the leader's own messages still arrive. If no
+     * leader is known, wakes the replica on a live host, because that replica may be a quiet leader.
      */
     @Override
     public Role onHostChanged(Input.HostChanged changed) {
@@ -127,7 +130,10 @@ final class Follower extends Role {
         return this;
     }
 
-    /** The leader's last heartbeat may have left up to a heartbeat interval after its host's last beat. */
+    /**
+     * Whether the leader has been silent for almost an election timeout. One heartbeat interval is subtracted, because
+     * the leader's last heartbeat may be that much later than its host's.
+     */
     private boolean isLeaderOverdue() {
         long heartbeat = server.config.heartbeatInterval().toNanos() * server.quietness.timeoutFactor();
         return server.now() - lastContact >= server.electionTimeout() - heartbeat;
@@ -138,7 +144,7 @@ final class Follower extends Role {
         return isQuiet;
     }
 
-    /** Stays quiet for the leader's next mark, and for news of hosts other than the leader's. */
+    /** Wakes up, unless the input is the leader's next quiet mark or concerns a host other than the leader's. */
     @Override
     void wakeFor(Input input) {
         if (!isQuiet) {
@@ -158,7 +164,10 @@ final class Follower extends Role {
                 || (input instanceof Input.HostChanged host && !host.peer().equals(leader));
     }
 
-    /** The election timer runs from the last contact, not from now. A quiet leader must be asked for heartbeats. */
+    /**
+     * Leaves the quiet state, with an election timer that counts from the last contact. With {@code wakesLeader}, also
+     * asks the leader to resume its heartbeats.
+     */
     private void wake(boolean wakesLeader) {
         NodeId quietLeader = Objects.requireNonNull(leader);
         isQuiet = false;
@@ -196,8 +205,7 @@ final class Follower extends Role {
     }
 
     /**
-     * All followers notice a closed connection at the same moment. This one lets the first candidate finish, to avoid a
-     * split vote.
+     * Postpones this follower's own pre-vote to avoid a split vote, since all followers see a disconnection at once.
      */
     @Override
     Role preVoteGranted(NodeId candidate, LogId lastLog) {
@@ -342,9 +350,9 @@ final class Follower extends Role {
     }
 
     /**
-     * Reports a disk that makes no progress. The leader cannot see that from {@code matchIndex}, which also rests during
-     * a long download, and which snapshots advance although the log hangs. Responses that wait for the term stay equal,
-     * so that the outbox keeps only one.
+     * Adds the duration of a disk stall to the response. The leader cannot infer a stall from {@code matchIndex}, which
+     * also stands still during a long download, and which snapshots advance even if the log hangs. Nothing is added
+     * until the term is durable, so that the outbox can still merge the held responses as duplicates.
      */
     private Message withDiskStall(Message.AppendEntriesResponse response) {
         long nanos = server.outbox.timeWithoutProgress();
@@ -404,7 +412,7 @@ final class Follower extends Role {
 
     /**
      * Refuses requests of sessions until the cluster uses sessions: a leader of an older version would treat them as
-     * commands. The next responses to the leader ask it to use them.
+     * commands. The next responses to the leader ask it to enable sessions.
      */
     private List<Proposal> withoutUnknownSessions(List<Proposal> proposals) {
         boolean areUsed = server.configuration().levels().features() >= Levels.SESSIONS;
@@ -431,7 +439,10 @@ final class Follower extends Role {
         return this;
     }
 
-    /** A client can turn to the leader itself. This server has no other way to declare its version. */
+    /**
+     * Whether to forward a proposal. Version declarations ignore {@code forwardProposals}: a client can contact the
+     * leader directly, but this server has no other way to declare its version.
+     */
     private boolean isForwarded(Proposal proposal) {
         return leader != null
                 && isOwn(proposal)

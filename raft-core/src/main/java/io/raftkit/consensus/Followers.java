@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The members to which a leader replicates its log (§5.3), and the {@link Progress} of each.
  *
- * <p>All members of the configuration in force are followers: learners and observers too, and in a joint configuration
+ * <p>All members of the current configuration are followers: learners and observers too, and in a joint configuration
  * the voters of both halves. The leader is one of them, because its own disk acknowledges entries like any other,
  * unless it has removed itself.
  */
@@ -28,7 +28,7 @@ final class Followers {
     /** A probe carries one entry: the first entry of a new leader is then replicated in one round trip. */
     private static final int PROBE_ENTRIES = 1;
 
-    /** A log ends here if the first leader crashed before it had replicated the entry that raises the levels. */
+    /** The index of the first leader's no-op. A log ends here if that leader crashed before it raised the levels. */
     private static final long FIRST_NO_OP_INDEX = 2;
 
     private final Server server;
@@ -39,7 +39,7 @@ final class Followers {
         this.server = server;
         this.reads = reads;
         configured();
-        if (server.log.lastIndex() <= FIRST_NO_OP_INDEX) { // else what they said when they met may be long outdated
+        if (server.log.lastIndex() <= FIRST_NO_OP_INDEX) { // later, the levels from the bootstrap may be stale
             forEachPeer(
                     (id, follower) -> follower.understands(server.levelsOfFirstMembers.getOrDefault(id, Levels.NONE)));
         }
@@ -92,7 +92,7 @@ final class Followers {
         return understoodBy(id -> true);
     }
 
-    /** The same for the leader and some of the other members. */
+    /** The highest levels that the leader and the members selected by {@code counts} support. */
     Levels understoodBy(Predicate<NodeId> counts) {
         Levels lowest = server.levels.declared();
         for (Map.Entry<NodeId, Progress> follower : progress.entrySet()) {
@@ -109,7 +109,7 @@ final class Followers {
         return follower == null ? 0 : follower.matchIndex();
     }
 
-    /** When the follower last responded or, while it is quiet, its host last beat; for the leader itself, now. */
+    /** When the follower last responded or, while it is quiet, its host last sent a heartbeat; for the leader, now. */
     long lastContact(NodeId id) {
         Progress follower = progress.get(id);
         if (follower == null || id.equals(server.self)) {
@@ -201,7 +201,7 @@ final class Followers {
         forEachPeer(this::heartbeat);
     }
 
-    /** Sends a heartbeat, and what they have not answered, to all followers but these. */
+    /** Sends a heartbeat to all followers except {@code others}, and resends their unacknowledged entries. */
     void heartbeatExcept(Set<NodeId> others) {
         forEachPeer((id, follower) -> {
             if (!others.contains(id)) {
@@ -211,12 +211,12 @@ final class Followers {
         });
     }
 
-    /** Sends the commit index to all followers that can commit more by it. */
+    /** Sends the commit index to all followers whose own commit index it would advance. */
     void announceCommit() {
         forEachPeer(this::announceCommit);
     }
 
-    /** The same for one server, if it is a follower other than the leader itself. */
+    /** Like {@link #announceCommit()}, for one follower. Does nothing for the leader itself. */
     void announceCommit(NodeId id) {
         Progress follower = id.equals(server.self) ? null : progress.get(id);
         if (follower != null) {
@@ -249,8 +249,8 @@ final class Followers {
     }
 
     /**
-     * Names an entry that is known to match: the follower never refuses it, and commits no entries that are not known
-     * to match.
+     * Sends a heartbeat whose previous entry is known to match, so that the follower neither refuses it nor commits
+     * unverified entries.
      */
     private void heartbeat(NodeId to, Progress follower) {
         boolean isInLog = follower.matchIndex() >= server.log.base().index();
@@ -307,7 +307,7 @@ final class Followers {
         return follower.hasLostEntries(response.previousIndex(), response.round());
     }
 
-    /** Notes that a follower's log equals this one up to {@code match}, and is durable up to there. */
+    /** Records that a follower's log equals this one up to {@code match}, and is durable up to there. */
     void matched(Progress follower, LogId match) {
         boolean isKnown = match.index() >= server.log.base().index();
         if (isKnown && !server.log.contains(match)) {

@@ -30,7 +30,7 @@ final class HandoverBackoff {
         asked.put(member, new Attempts(before + 1, now + pause));
     }
 
-    /** Notes that a member has won an election. */
+    /** Records that a member has won an election. */
     void leads(NodeId member) {
         asked.remove(member);
     }

@@ -3,17 +3,17 @@ package io.raftkit.consensus;
 import io.raftkit.model.NodeId;
 
 /**
- * The beats that this server's host has received from other hosts. The core reads them like a clock, so that a beat
- * takes no step of any group. {@link Input.HostChanged} reports when they stop or resume.
+ * The heartbeats that this server's host has received from other hosts. The core polls them like a clock, so a host
+ * heartbeat does not have to step every group. {@link Input.HostChanged} reports when they stop or resume.
  */
 public interface HostHeartbeats {
-    /** The beats of a server without a host, which therefore never falls quiet. */
+    /** For a standalone server, which gets no host heartbeats and therefore never becomes quiet. */
     HostHeartbeats NONE = (peer, now) -> Long.MAX_VALUE;
 
-    /** Nanoseconds from the last beat of the peer's host until {@code now}; {@link Long#MAX_VALUE} without one. */
+    /** Nanoseconds from the last heartbeat of the peer's host until {@code now}; {@link Long#MAX_VALUE} without one. */
     long silence(NodeId peer, long now);
 
-    /** Nanoseconds for a message to the peer's host and back, as of its last beat; 0 if unknown. */
+    /** Nanoseconds for a message to the peer's host and back, as of its last heartbeat; 0 if unknown. */
     default long roundTrip(NodeId peer) {
         return 0;
     }

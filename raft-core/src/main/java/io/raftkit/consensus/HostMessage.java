@@ -20,7 +20,7 @@ public sealed interface HostMessage extends Message {
     /** The address at which the sender serves the clients of all its groups. */
     record ClientPort(String address) implements HostMessage {
         public ClientPort {
-            var unused = new Endpoint(NodeId.of("a-client-port"), address); // checks it
+            var unused = new Endpoint(NodeId.of("a-client-port"), address); // validates the address
         }
     }
 
@@ -31,7 +31,7 @@ public sealed interface HostMessage extends Message {
     record Leading(int groups) implements HostMessage {}
 
     /**
-     * Asks the target of a move for a replica, and how far that is. The sender repeats it.
+     * Asks the target host of a move to create a replica and report its progress. Sent repeatedly.
      *
      * @param cluster the cluster that the group must belong to
      * @param move a random number that identifies the move; negative if the target may be a drained host
@@ -64,8 +64,8 @@ public sealed interface HostMessage extends Message {
      *
      * @param start a random number that is new at each start of the sender
      * @param sentAt nanoseconds since the sender's start; positive
-     * @param echo the {@code sentAt} of the receiver's last beat, plus the time since that arrived; 0 if none has. The
-     *     receiver subtracts it from its clock, and gets the time of a round trip
+     * @param echo the {@code sentAt} of the receiver's last heartbeat, plus the time since that arrived; 0 if none has.
+     *     The receiver subtracts it from its clock, and gets the time of a round trip
      * @param slowdown the factor by which the sender has lengthened its heartbeat intervals
      */
     record Beat(long start, long sentAt, long echo, int slowdown) implements HostMessage {}

@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a cluster that have called a {@link Newcomer} which lists only itself. That cluster may have grown
- * from this server before it lost its disk. The newcomer has no other server to ask, so it listens for calls before it
- * begins a cluster, and asks each caller for its configuration.
+ * The cluster members that have connected to a {@link Newcomer} whose member list contains only itself. Their cluster
+ * may have grown from this server before it lost its disk. The newcomer knows no server to ask, so it waits for inbound
+ * connections before it bootstraps, and asks each connecting peer for its configuration.
  */
 final class InboundPeers {
     private static final int MAX_CALLERS = 64;
@@ -24,7 +24,7 @@ final class InboundPeers {
     private final long listeningNanos;
     private final Map<NodeId, Long> calledAt = new TreeMap<>();
 
-    /** Connected hosts. They are asked too, because a replica without a leader calls only at its next election. */
+    /** Connected hosts. They are asked too, because a leaderless replica sends nothing until its next election. */
     private final Set<NodeId> hosts = new TreeSet<>();
 
     /** Null before the first step: the transport does not listen yet while the server recovers. */
@@ -47,7 +47,7 @@ final class InboundPeers {
         }
     }
 
-    /** The hosts that have not called, while the time to listen lasts. */
+    /** The connected hosts that have sent nothing for this group; empty after the bootstrap delay. */
     List<NodeId> silentHosts() {
         return isListening() ? hosts.stream().filter(this::isSilentHost).toList() : List.of();
     }
@@ -62,7 +62,7 @@ final class InboundPeers {
         return List.copyOf(calledAt.keySet());
     }
 
-    /** Whether a former cluster may still call or answer. */
+    /** Whether the bootstrap must wait, because a former cluster may still connect or respond. */
     boolean areAwaited() {
         return isListening() || !recent().isEmpty();
     }
@@ -74,7 +74,7 @@ final class InboundPeers {
         return server.now() - listensSince < listeningNanos;
     }
 
-    /** Whether this server listens at all. */
+    /** Whether this server has a bootstrap delay. */
     boolean takeTime() {
         return listeningNanos > 0;
     }

@@ -72,7 +72,7 @@ public sealed interface Input {
      * An administrator transfers leadership (diss. 3.10).
      *
      * @param request identifies the request in the answer
-     * @param target the next leader; null to let the present leader choose
+     * @param target the next leader; null to let the current leader choose
      */
     record TransferLeadership(RequestId request, @Nullable NodeId target) implements Input {
         @Override
@@ -90,8 +90,8 @@ public sealed interface Input {
     }
 
     /**
-     * The {@linkplain HostHeartbeats beats} of a server's host have stopped or resumed. For this server's own host: its disk
-     * hangs.
+     * The {@linkplain HostHeartbeats beats} of a server's host have stopped or resumed. For this server's own host: its
+     * disk hangs.
      */
     record HostChanged(NodeId peer) implements Input {
         @Override
@@ -100,7 +100,7 @@ public sealed interface Input {
         }
     }
 
-    /** The application version, which was {@linkplain RaftCore#withholdVersion withheld}, may come into force. */
+    /** The application version, which was {@linkplain RaftCore#withholdVersion withheld}, may become active. */
     record VersionReleased() implements Input {
         @Override
         public <R> R accept(Visitor<R> visitor) {

@@ -164,7 +164,7 @@ final class Leader extends Role {
 
     private void heartbeat() {
         if (marks.isQuiet() && marks.isAwaiting()) {
-            marks.wake(); // a replica is gone although its host beats, or a message was lost
+            marks.wake(); // a replica has stopped on a live host, or a message was lost
         }
         if (marks.mayMark() && transfer.isIdle() && membership.isIdle()) {
             mark();
@@ -179,7 +179,10 @@ final class Leader extends Role {
         followers.retry();
     }
 
-    /** Not lengthened for a lease, which needs heartbeats, or for a lone node, whose election timeout stays. */
+    /**
+     * The heartbeat interval, which an overloaded host lengthens. It stays unchanged if a lease needs renewing, or if a
+     * follower is standalone, because that follower's election timeout does not grow.
+     */
     private long heartbeatInterval() {
         boolean isLonger = server.quietness.heartbeatFactor() > 1
                 && server.configuration().leaseMillis() == 0
@@ -189,7 +192,10 @@ final class Leader extends Role {
                 : server.config.heartbeatInterval().toNanos();
     }
 
-    /** A leader that is quiet already stays so while it waits for the answers. */
+    /**
+     * Sends quiet marks instead of heartbeats. A leader that is already quiet stays quiet while it awaits the
+     * responses.
+     */
     private void mark() {
         marks.mark();
         long wait = marks.isQuiet() ? server.electionTimeout() : heartbeatInterval();
@@ -254,7 +260,7 @@ final class Leader extends Role {
         return entries.isEmpty() && uncommitted.total() == 0;
     }
 
-    /** Appends a configuration, which is in force at once (§6). */
+    /** Appends a configuration, which is active at once (§6). */
     private void append(Configuration configuration) {
         append(List.of(server.nextEntry(EntryType.CONFIGURATION, configuration.encode(), 0)));
     }
@@ -312,7 +318,7 @@ final class Leader extends Role {
             if (followers.hasLostEntries(follower, response)) {
                 membership.lostEntries(from, follower.matchIndex());
             }
-            // The follower compared its address with the configuration in force: the response is not a late one.
+            // The follower compared its address with the current configuration: the response is not a late one.
             boolean isCurrent = response.success() && response.match().index() >= server.configurationIndex();
             if (isCurrent && !response.address().isEmpty()) {
                 membership.moved(from, response.address());
@@ -399,7 +405,7 @@ final class Leader extends Role {
     }
 
     /**
-     * Begins a round of heartbeats for the waiting reads. Before an entry of its own term is committed, a leader may
+     * Starts a round of heartbeats for the waiting reads. Before an entry of its own term is committed, a leader may
      * not know the latest commit index, so reads wait (§8). As few members as possible are asked: the others only if
      * the first do not answer soon, or if they have reads in the round and lack its commit index.
      */
@@ -434,7 +440,7 @@ final class Leader extends Role {
         return this;
     }
 
-    /** A follower may forward this leader's own old request. A refusal of it would arrive here as the next request. */
+    /** Ignores this leader's own old join request: its refusal would come back here as another request. */
     @Override
     public Role onJoin(Message.Join message) {
         if (!message.applicant().id().equals(server.self)) {

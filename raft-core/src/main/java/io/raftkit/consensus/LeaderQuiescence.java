@@ -5,8 +5,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The leader's side of {@link Quiescence}. It marks its heartbeats while the group is idle, and is quiet once all
- * reachable followers have acknowledged the mark. A member that is down does not keep the group awake.
+ * The leader's side of {@link Quiescence}. The leader sends {@link QuietMessage.Mark} instead of heartbeats while the
+ * group is idle, and is quiet once all reachable followers have acknowledged the mark. A member that is down does not
+ * keep the group awake.
  */
 final class LeaderQuiescence {
     /** Heartbeat intervals without a new entry before the first mark. */
@@ -24,7 +25,7 @@ final class LeaderQuiescence {
     /** The followers that have not acknowledged the marks of {@link #round}. */
     private final Set<NodeId> awaited = new TreeSet<>();
 
-    /** The round of the present marks. Waking ends it: a late acknowledgement makes no follower quiet. */
+    /** The round of the current marks. Waking ends it: a late acknowledgement makes no follower quiet. */
     private long round = NO_ROUND;
 
     private long appendedAt;
@@ -80,8 +81,8 @@ final class LeaderQuiescence {
     }
 
     /**
-     * Notes the answer of a follower that has fallen quiet, and returns whether it was awaited. A late one is still
-     * contact: a leader that is woken after each of its marks gets no other responses.
+     * Records the answer of a follower that has become quiet, and returns whether it was awaited. A late answer still
+     * counts as contact: a leader that is woken after each of its marks gets no other responses.
      */
     boolean acknowledged(NodeId from, QuietMessage.Acknowledgement answer) {
         Progress follower = followers.get(from);
@@ -101,14 +102,14 @@ final class LeaderQuiescence {
         return true;
     }
 
-    /** Falls or stays quiet, and returns when the next marks are due. */
+    /** Becomes or stays quiet, and returns when the next marks are due. */
     long rest() {
         long next = isQuiet ? server.quietness.nextMarkAt() : server.quietness.firstMarkAt();
         isQuiet = true;
         return next;
     }
 
-    /** From now on, only a follower's own messages count as contact. */
+    /** Leaves the quiet state. From now on, only a follower's own messages count as contact. */
     void wake() {
         if (round != NO_ROUND) {
             round = NO_ROUND;
@@ -118,7 +119,7 @@ final class LeaderQuiescence {
         }
     }
 
-    /** Wakes the followers when this server stops leading: its host goes on beating. */
+    /** Wakes the followers when this server steps down. Its host's heartbeats would otherwise keep them quiet. */
     void abandon() {
         marked.forEach(id -> server.outbox.send(id, new QuietMessage.Wake()));
     }

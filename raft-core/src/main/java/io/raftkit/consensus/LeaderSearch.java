@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * up to 20 shows that the cluster has never committed that entry.
  */
 final class LeaderSearch {
-    /** Most elections are over by then. */
+    /** Election timeouts without a leader between two searches. Most elections finish sooner. */
     private static final int TIMEOUTS_PER_SEARCH = 5;
 
     private final Server server;
@@ -55,7 +55,10 @@ final class LeaderSearch {
     /** Whether the leader has shown in this search that the join was lost. */
     private boolean isJoinLost;
 
-    /** Whether it did in the search before. Older evidence does not count: a join and a removal may have followed. */
+    /**
+     * Whether the previous search showed that the join was lost. Older evidence is ignored, because the server may have
+     * been added and removed since.
+     */
     private boolean repeatsJoin;
 
     private boolean hasAskedAgain;
@@ -66,7 +69,7 @@ final class LeaderSearch {
         this.joinAs = state.joinAs();
     }
 
-    /** Notes the members to ask while the log is still empty. */
+    /** Records the members to ask while the log is still empty. */
     void admitted(Configuration by, long index) {
         admitting = by;
         admittingIndex = index;
@@ -170,7 +173,10 @@ final class LeaderSearch {
         }
     }
 
-    /** A replica on a host asks without evidence, because its leader refuses one that was removed. */
+    /**
+     * Whether to repeat the join request. A replica on a host needs no proof that its join was lost, because its leader
+     * refuses replicas that were removed.
+     */
     private boolean asksToJoin() {
         boolean leaderDecides =
                 server.quietness.hasHost() && server.commitIndex() < admittingIndex && !server.knowsItsRemoval();
@@ -188,7 +194,7 @@ final class LeaderSearch {
                 applicant.with(server.incarnation), server.levels.supported(), Bytes.EMPTY, "", returns);
     }
 
-    /** Every version answers this with its configuration. It proposes no cluster, so none can begin because of it. */
+    /** Asks the members for their configuration. The message proposes no cluster, so it cannot cause a bootstrap. */
     private void introduce(Stream<Endpoint> members) {
         Message question = new Message.Introduce(server.incarnation, ClusterId.NONE, 0, 0, List.of());
         members.map(Endpoint::id)

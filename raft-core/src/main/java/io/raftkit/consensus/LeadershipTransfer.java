@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class LeadershipTransfer {
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A leader whose disk has not responded for so many election timeouts steps down, even without a successor. */
+    /** A leader whose disk has not responded for this many election timeouts steps down, even without a successor. */
     private static final int MAX_STALLED_TIMEOUTS = 3;
 
     /**
@@ -69,7 +69,7 @@ final class LeadershipTransfer {
         return transfer == null ? NEVER : transfer.deadline();
     }
 
-    /** Begins a transfer that an administrator requested. */
+    /** Starts a transfer that an administrator requested. */
     void begin(Input.TransferLeadership requested) {
         NodeId target =
                 requested.target() == null ? best().map(this::unlessWarmingUp).orElse(null) : requested.target();
@@ -89,7 +89,7 @@ final class LeadershipTransfer {
                     requested.request(),
                     Effect.Failure.UNREACHABLE,
                     target + " still restores a snapshot or applies old entries: try again when it has caught up."
-                            + " If its health says that its state is outvoted or damaged, mend that first");
+                            + " If its health says that its state is outvoted or damaged, repair it first");
         } else {
             begin(target, requested.request());
         }
@@ -115,7 +115,9 @@ final class LeadershipTransfer {
                         .thenComparingLong(followers::matchIndex));
     }
 
-    /** Replaces a voter that has just restarted, if another can take over as quickly and has no lower priority. */
+    /**
+     * Picks another target if the chosen voter has just restarted, and another is as ready and has no lower priority.
+     */
     private NodeId unlessWarmingUp(NodeId chosen) {
         Predicate<NodeId> isBetter = id -> !followers.isWarmingUp(id)
                 && !followers.isBehind(id)
@@ -184,8 +186,8 @@ final class LeadershipTransfer {
     }
 
     /**
-     * Begins a transfer if this leader's disk does not respond or another member is preferred. Called with
-     * every heartbeat.
+     * Starts a transfer if this leader's disk does not respond or another member is preferred. Called with every
+     * heartbeat.
      *
      * @return whether this server must step down
      */

@@ -42,7 +42,7 @@ final class Lease {
         return server.configuration().leaseMillis() > 0;
     }
 
-    /** Notes that a round of heartbeats begins now. */
+    /** Records that a round of heartbeats begins now. */
     void began(long round) {
         rounds.addLast(new Round(round, server.clocks()));
     }
@@ -65,7 +65,7 @@ final class Lease {
     }
 
     /**
-     * A follower has promised the lease of the configuration in force only if it has that configuration. If it also has
+     * A follower has promised the lease of the current configuration only if it has that configuration. If it also has
      * this leader's first entry, its log has no other configuration after it.
      */
     private long promisedRound(NodeId voter) {

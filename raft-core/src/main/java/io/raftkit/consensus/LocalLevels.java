@@ -5,14 +5,14 @@ import io.raftkit.model.NodeId;
 import io.raftkit.model.Proposal;
 import java.util.List;
 
-/** The levels that a server supports, and those that it lets come into force. */
+/** The feature level and application version that a server supports, and those that it allows to be activated. */
 final class LocalLevels {
     /** The first byte of {@code SessionRequest.Declare}. The core reads nothing else of such requests. */
     private static final byte DECLARE = 8;
 
     private final Levels supported;
 
-    /** Lacks the application version while that is withheld. */
+    /** The supported levels, with application version 0 while the version is withheld. */
     private Levels declared;
 
     private int versionLimit = Integer.MAX_VALUE;

@@ -36,12 +36,17 @@ public record MemberPolicy(int keepVoters, Duration replaceAfter, Duration remov
         return keepVoters > 0 ? keepVoters - configuration.voters().size() : Integer.MAX_VALUE;
     }
 
-    /** Whether the member is a learner for which no place is free. */
+    /**
+     * Whether the member is a learner that is not promoted because the cluster has {@code keepVoters} voters already.
+     */
     public boolean isSpare(Member member, Configuration configuration) {
         return member.suffrage() == Suffrage.LEARNER && freePlaces(configuration) <= 0;
     }
 
-    /** Whether silence may end a membership. Another learner may be a voter that has lost its data, and is needed. */
+    /**
+     * Whether the member may be removed for being unresponsive. A learner that is no spare may not: it could be a
+     * former voter that has lost its data and is still needed.
+     */
     public boolean isDispensable(Member member, Configuration configuration) {
         return member.suffrage() == Suffrage.OBSERVER || isSpare(member, configuration);
     }

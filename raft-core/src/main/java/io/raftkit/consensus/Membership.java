@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The next entry is appended only when the one before is committed, and the first only when an entry of the leader's
  * own term is committed (Ongaro's correction of single-server changes, 2015). If the leader changes while a joint
- * configuration is in force, the next leader completes the change.
+ * configuration is active, the next leader completes the change.
  */
 final class Membership {
     /** Silence after which a server with an empty disk may take a member's place. */
@@ -67,7 +67,7 @@ final class Membership {
     }
 
     /**
-     * Begins a change that an administrator requested, if it is valid and no other change is under way. Higher levels
+     * Starts a change that an administrator requested, if it is valid and no other change is under way. Higher levels
      * are no conflict: they rise without a request, and the change keeps them.
      */
     void change(Input.ChangeMembership change) {
@@ -210,7 +210,7 @@ final class Membership {
         return catchUp(member).isTooSlow() || silence > MAX_SILENT_TIMEOUTS * server.electionTimeout();
     }
 
-    /** Once the configuration is appended, nothing can be committed without its majority, not even a change back. */
+    /** Checked before a configuration is appended, because without its majority not even a change back could commit. */
     private boolean isMajorityReachable(Configuration target) {
         return Quorum.of(target).holds(followers::isAlive);
     }
@@ -246,7 +246,7 @@ final class Membership {
         }
     }
 
-    /** Notes the progress of a server that is catching up. */
+    /** Records the progress of a server that is catching up. */
     void progressed(NodeId from) {
         CatchUp catchUp = catchingUp.get(from);
         if (catchUp != null) {
@@ -290,7 +290,7 @@ final class Membership {
     /**
      * Revokes the vote of a member that no longer has the entry {@code acknowledged}, because it has also lost its
      * votes. The configuration assigns it an incarnation that no server has, so its messages do not count until it is
-     * re-added with an empty disk. The acknowledgements of other members did not count, so those start again.
+     * re-added with an empty disk. For a non-voter, whose acknowledgements never counted, replication simply restarts.
      */
     void lostEntries(NodeId id, long acknowledged) {
         Member member = server.configuration().member(id).orElse(null);
@@ -337,7 +337,7 @@ final class Membership {
             takePlaceAgain(applicant);
             introduced(applicant.id(), applicant.incarnation(), 0);
         } else if (server.quietness.hasHost() && server.hasBeenMember(applicant.incarnation())) {
-            // Its request may arrive late, and an empty replica repeats it at each start.
+            // A removed replica's request may arrive late, and an empty replica repeats the request at each start.
             server.outbox.send(
                     applicant.id(), request.refused("this replica was removed: delete it, and a new one may join"));
         } else if (isFree() && !request.returns()) {
@@ -375,7 +375,7 @@ final class Membership {
     }
 
     /**
-     * The configuration in force with the levels that all members support, if those should begin without a request.
+     * The current configuration with the levels that all members support, if those should be activated automatically.
      * Feature level 1 waits until a session or a version of the application needs it, because it changes all snapshots.
      */
     Optional<Configuration> withHigherLevels() {

@@ -67,7 +67,7 @@ public sealed interface Message
     }
 
     /**
-     * A message that may count towards a majority. It counts only for the sender's present incarnation: a server that
+     * A message that may count towards a majority. It counts only for the sender's current incarnation: a server that
      * lost its data has also lost the votes and entries that it acknowledged before.
      */
     sealed interface Counted extends OfTerm
@@ -294,7 +294,7 @@ public sealed interface Message
      * @param id identifies the request
      * @param target the new members and lease; null to transfer leadership
      * @param expectedIndex the entry that holds the configuration to replace
-     * @param leader the next leader; null to let the present one choose, or if there is a target
+     * @param leader the next leader; null to let the current one choose, or if there is a target
      */
     record Change(
             RequestId id,
@@ -387,11 +387,11 @@ public sealed interface Message
      * @param incarnation the sender's
      * @param proposed the cluster that it proposes to bootstrap; {@link ClusterId#NONE} until it knows the incarnations
      *     of all members
-     * @param nonce identifies the sender's present proposal: it changes whenever the proposal does, and after a
+     * @param nonce identifies the sender's current proposal: it changes whenever the proposal does, and after a
      *     restart; 0 from versions without nonces
-     * @param echo the last nonce that the sender has received from the receiver, or 0. If it is the receiver's present
+     * @param echo the last nonce that the sender has received from the receiver, or 0. If it is the receiver's current
      *     one, this message was sent after the receiver's last change of proposal.
-     * @param members the first members as the sender's user has named them; empty from versions without this field
+     * @param members the initial members as the sender's user has named them; empty from versions without this field
      * @param levels those that the sender supports; {@link Levels#NONE} from versions without this field
      */
     record Introduce(
@@ -487,8 +487,8 @@ public sealed interface Message
     }
 
     /**
-     * Asks for checksums of the results and events of entries: the leader asks its followers, and a member that it has
-     * named asks the voters. Sent only to servers that support {@link Levels#REVISED_RULES}.
+     * Asks for checksums of the results and events of entries: the leader asks its followers, and a member that was
+     * found to differ asks the voters. Sent only to servers that support {@link Levels#REVISED_RULES}.
      *
      * @param firstIndex the first entry of a run; or {@code lastIndex} or the entry before it, for one checksum
      * @param lastIndex the last entry; below {@code firstIndex} to ask for none
@@ -509,7 +509,7 @@ public sealed interface Message
      * @param lastIndex the request's, or the end of an earlier run if the sender lags or the message is full
      * @param checksums eight bytes for each run of entries, zeros if it is unknown; empty if the sender takes no part
      * @param applicationVersion the version that the sender's application declares
-     * @param difference what this leader or an earlier one has found about the sender's present state
+     * @param difference what this leader or an earlier one has found about the sender's current state
      */
     record ChecksumsResponse(
             long firstIndex,
@@ -566,7 +566,7 @@ public sealed interface Message
      */
     record ClientAddress(String address) implements Message {
         public ClientAddress {
-            var unused = new Endpoint(NodeId.of("a-client-port"), address); // checks it
+            var unused = new Endpoint(NodeId.of("a-client-port"), address); // validates the address
         }
 
         @Override

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * of terms or indexes.
  */
 final class MessageValidator {
-    /** No server misses so many elections. */
+    /** The largest plausible increase of the term: no server misses this many elections. */
     private static final long MAX_TERM_JUMP = 1L << 32;
 
     /** At a million entries a second, a log reaches this index after a hundred thousand years. */

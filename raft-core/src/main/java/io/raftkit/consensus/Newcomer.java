@@ -33,15 +33,16 @@ import org.jspecify.annotations.Nullable;
  * <p>The first entry also holds the members' addresses, which each server has from its own user. So a proposal counts
  * only if its sender was given the same list. A difference is reported, because only the user can resolve it. Versions
  * that do not send their list write the first entry by their own; a newcomer then adopts it instead of writing one.
- * Over a transport for 0.1.0, no list arrives and all would wait. So after an election timeout of agreement without
- * any list, the member with the lowest id writes the entry, and the others adopt it.
+ * Over a transport for 0.1.0, no list arrives and all would wait. So after an election timeout of agreement without any
+ * list, the member with the lowest id writes the entry, and the others adopt it.
  *
  * <p>A late message may contain a proposal that its sender has given up, or the first entry of a cluster whose only
  * copies are lost. Two clusters could start if such a message counted. Each newcomer therefore sends a nonce, which
  * changes with its proposal, and the others repeat it. A proposal or an answer counts only if it repeats the receiver's
- * present nonce: then it was sent after the receiver's last change of proposal.
+ * current nonce: then it was sent after the receiver's last change of proposal.
  *
- * <p>{@link InboundPeers} describes a server that lists only itself, {@link RestoredMembers} those that begin from a backup.
+ * <p>{@link InboundPeers} describes a server that lists only itself, {@link RestoredMembers} those that begin from a
+ * backup.
  */
 final class Newcomer extends Role {
     /** The leader re-adds this server after a minute at the earliest, so it need not ask with every heartbeat. */
@@ -49,7 +50,7 @@ final class Newcomer extends Role {
 
     private final List<Endpoint> members;
 
-    /** The request to join an existing cluster; null if this server is one of the first members. */
+    /** The request to join an existing cluster; null if this server is one of the initial members. */
     private final Message.@Nullable Join request;
 
     private final Map<NodeId, Incarnation> incarnations = new TreeMap<>();
@@ -66,7 +67,7 @@ final class Newcomer extends Role {
     /** The times of a member's first and latest equal proposal. */
     private record Agreement(long since, long until) {}
 
-    private final BootstrapConflicts disagreements;
+    private final BootstrapConflicts conflicts;
     private final InboundPeers callers;
     private final boolean mayFound;
 
@@ -93,7 +94,7 @@ final class Newcomer extends Role {
         this.members =
                 members.stream().sorted(Comparator.comparing(Endpoint::id)).toList();
         this.request = request;
-        this.disagreements = new BootstrapConflicts(server, this.members);
+        this.conflicts = new BootstrapConflicts(server, this.members);
         this.callers = new InboundPeers(server, founding.listening());
         this.mayFound = founding.isAllowed();
         this.introduceAt = server.now();
@@ -128,8 +129,8 @@ final class Newcomer extends Role {
     }
 
     /**
-     * A server that has no one to ask, such as the target of a move, waits until a leader has added it. Its request
-     * must not add it: one that arrives late would make it a member again after its removal.
+     * The join request; null for an initial member. A server that knows no members, such as the target of a move, waits
+     * until a leader adds it. Its request cannot add it, because a delayed copy could undo a later removal.
      */
     private static Message.@Nullable Join request(Server server, RecoveredState state) {
         boolean waits = state.members().size() == 1;
@@ -158,8 +159,8 @@ final class Newcomer extends Role {
     }
 
     /**
-     * A first member on a host repeats itself ever more slowly, because thousands of groups may wait for one host. That
-     * delays no start: the member that starts last introduces itself at once, and is answered.
+     * The delay until the next introduction. An initial member on a host backs off, because thousands of groups may
+     * wait for the same host. This does not delay the bootstrap: the last member to start introduces itself at once.
      */
     private long nextPause() {
         boolean slowsDown = server.quietness.hasHost() && request == null && !hasLostData && !callers.takeTime();
@@ -190,7 +191,7 @@ final class Newcomer extends Role {
                         .toList();
     }
 
-    /** Whether this server would begin a cluster without any other. */
+    /** Whether this server would bootstrap a cluster without any other. */
     private boolean isAlone() {
         return members.size() == 1 && request == null;
     }
@@ -247,7 +248,7 @@ final class Newcomer extends Role {
 
     /**
      * Learns the sender's incarnation and proposal. Repeats a new nonce at once, because the sender waits for it. A
-     * late message of a former incarnation changes this server's proposal, but only until the present one answers.
+     * late message of a former incarnation changes this server's proposal, but only until the current one answers.
      */
     @Override
     public Role onIntroduce(Message.Introduce message) {
@@ -269,9 +270,9 @@ final class Newcomer extends Role {
             introduceTo(from);
         }
         if (isCurrent(message)) {
-            disagreements.compare(from, message.members());
+            conflicts.compare(from, message.members());
             if (!message.proposed().equals(ClusterId.NONE)) {
-                disagreements.compareBackups(from, message.proposed());
+                conflicts.compareBackups(from, message.proposed());
             }
             proposals.put(from, message.members().equals(members) ? message.proposed() : ClusterId.NONE);
             if (message.members().isEmpty()
@@ -300,7 +301,7 @@ final class Newcomer extends Role {
 
     /**
      * Whether the message was sent after this server's last change of proposal. Versions without nonces cannot show
-     * that: their messages always count, so that such a server can be one of the first members.
+     * that: their messages always count, so that such a server can be one of the initial members.
      */
     private boolean isCurrent(Message.Introduce message) {
         return message.nonce() == 0 || message.echo() == nonce;
@@ -343,7 +344,10 @@ final class Newcomer extends Role {
         return allAgree || allWaitForThisServer() ? bootstrap(own) : this;
     }
 
-    /** A server of 0.1.0 would have written its own entry by now, and stopped proposing. */
+    /**
+     * Whether this server has the lowest id, and all others have agreed for an election timeout without sending a
+     * member list. They cannot be running 0.1.0, which would have written its own first entry by now.
+     */
     private boolean allWaitForThisServer() {
         return members.get(0).id().equals(server.self)
                 && withoutList.size() == members.size() - 1
@@ -364,8 +368,9 @@ final class Newcomer extends Role {
     }
 
     /**
-     * On an overloaded host, as when many groups are created, a timeout lasts many seconds. A random part of it would be
-     * lost, and all of it after a split vote. So the members take turns, and the cluster's id spreads the first turns.
+     * The delay of the first election: normally random. On an overloaded host the election timeout is many seconds, so
+     * a random delay or a split vote is expensive. There the members campaign in turn, and the cluster id decides who
+     * starts, which spreads the leaders.
      */
     private long firstElectionDelay(Configuration first) {
         if (server.quietness.timeoutFactor() == 1) {
@@ -392,7 +397,7 @@ final class Newcomer extends Role {
         if (isRestored
                 && (isLate
                         || configuration.clusterId().equals(ClusterId.NONE)
-                        || !disagreements.compareBackups(server.sender(), configuration.clusterId()))) {
+                        || !conflicts.compareBackups(server.sender(), configuration.clusterId()))) {
             return this; // the snapshot of this server is not known to be part of that cluster's history
         }
         if (!isLate && configuration.member(server.self).isEmpty()) {
@@ -427,8 +432,8 @@ final class Newcomer extends Role {
 
     /**
      * Follows a cluster that exists already and has this server's incarnation in its configuration. Until the log has
-     * arrived, this server votes only if that configuration makes it a voter: the others may need the vote of a first
-     * member to elect a leader, and this incarnation has not voted yet.
+     * arrived, this server votes only if that configuration makes it a voter: the others may need the vote of an
+     * initial member to elect a leader, and this incarnation has not voted yet.
      */
     private Role admitted(Configuration configuration, long index) {
         server.admitted(configuration, index);
@@ -436,10 +441,11 @@ final class Newcomer extends Role {
     }
 
     /**
-     * Not if this server has asked to join, has lost its data, or has been in a later term.
+     * Whether this server may bootstrap a cluster: not if it has asked to join, has lost its data, or has been in a
+     * later term.
      *
      * <p>On a host, a reported loss may come from the last replica of a deleted group of the same name. The new group
-     * begins once all its members are empty and agree, as a lone node's cluster does after a restart.
+     * begins once all its members are empty and agree, as a standalone node's cluster does after a restart.
      */
     private boolean mayBootstrap() {
         boolean isBarred = isLossStored || (hasLostData && !server.quietness.hasHost());

@@ -34,7 +34,7 @@ final class Outbox {
     /** A message that waits for a write since {@code at}. */
     private record Held(long sequence, Effect.Send send, long at) {}
 
-    /** A pending write: when it began, and the last entry of the present log that it makes durable. */
+    /** A pending write: when it began, and the last entry of the current log that it makes durable. */
     private record Write(long sequence, long lastIndex, long at) {}
 
     private final NodeId self;

@@ -27,8 +27,8 @@ final class PreCandidate extends Role {
     }
 
     /**
-     * Does the same when other followers are likely to ask at the same moment, because all have lost their connection
-     * to the leader.
+     * Asks for pre-votes when other followers are likely to ask at the same moment, because all have lost their
+     * connection to the leader.
      */
     static Role askAfterDisconnect(Server server) {
         return ask(server, server.mayCampaign(), true);

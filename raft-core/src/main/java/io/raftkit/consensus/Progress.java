@@ -63,10 +63,10 @@ final class Progress {
     /** Whether the connection to the follower has closed since its last response. */
     boolean isDisconnected;
 
-    /** A leader sees no restart, so it takes the end of a disconnection for one. */
+    /** Starts when the follower reconnects, because the leader cannot observe a restart directly. */
     final WarmUp warmUp = new WarmUp();
 
-    /** Whether the follower has acknowledged a quiet mark, so that the beats of its host count as contact. */
+    /** Whether the follower has acknowledged a quiet mark, so that its host's heartbeats count as contact. */
     boolean isQuiet;
 
     /** The highest commit index that the messages sent to the follower allow it to reach. They may be lost. */
@@ -116,7 +116,7 @@ final class Progress {
         return round;
     }
 
-    /** Notes a response to a heartbeat or other message of round {@code ofRound}. */
+    /** Records a response to a heartbeat or other message of round {@code ofRound}. */
     void heard(long ofRound, long now) {
         round = Math.max(round, ofRound);
         lastContact = now;
@@ -130,7 +130,7 @@ final class Progress {
         }
     }
 
-    /** Notes what an acknowledgement says about the follower's disk. */
+    /** Records what an acknowledgement says about the follower's disk. */
     void diskReported(boolean isHung, long now) {
         diskHungSince = isHung ? Math.min(diskHungSince, now) : Long.MAX_VALUE;
     }
@@ -143,7 +143,7 @@ final class Progress {
         return diskHungSince;
     }
 
-    /** Whether the follower was receiving a snapshot at most so many nanoseconds before its last response. */
+    /** Whether the follower was receiving a snapshot at most this many nanoseconds before its last response. */
     boolean wasInstalling(long nanos) {
         return lastSnapshotContact >= lastContact - nanos;
     }
@@ -171,7 +171,7 @@ final class Progress {
         };
     }
 
-    /** Notes that entries up to {@code last} were sent. */
+    /** Records that entries up to {@code last} were sent. */
     void sent(long last, long now) {
         if (state == State.PROBE) {
             probing = true;
@@ -199,7 +199,7 @@ final class Progress {
     }
 
     /**
-     * Notes that the follower's log equals the leader's up to {@code match}, and is durable up to there.
+     * Records that the follower's log equals the leader's up to {@code match}, and is durable up to there.
      *
      * <p>A response to a heartbeat only confirms a known match, so it does not answer a probe. Otherwise, a follower
      * with a stalled disk would be sent its whole window again and again.
@@ -249,7 +249,7 @@ final class Progress {
         return doubtedSince != Long.MAX_VALUE;
     }
 
-    /** Notes a contradiction. Requests of {@code round} and later ones will settle it. */
+    /** Records a contradiction. Requests of {@code round} and later ones will settle it. */
     void doubt(long round) {
         doubtedSince = round;
         doubtedIndex = matchIndex;

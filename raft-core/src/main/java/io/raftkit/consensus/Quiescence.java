@@ -4,7 +4,9 @@ import io.raftkit.model.Levels;
 import io.raftkit.model.NodeId;
 
 /**
- * The rules of quiet groups that leader and followers share (ADR 0047).
+ * The rules of quiet groups that leader and followers share (ADR 0047). An idle group on a host is quiet once it has
+ * stopped its own heartbeats, and relies on the heartbeats between hosts (beats). The leader starts this with a special
+ * heartbeat, the mark, and repeats the mark at long intervals.
  *
  * <pre>
  *   leader     entry . heartbeat . heartbeat . mark . . . . . . . . . . . . mark . . . . entry . heartbeat
@@ -12,11 +14,11 @@ import io.raftkit.model.NodeId;
  *   hosts      beat  . beat      . beat      . beat . beat . beat . beat  . beat . beat . beat . beat
  * </pre>
  *
- * <p>Between quiet replicas, a beat of the host counts as contact. Contact only delays elections and step-downs. It
- * never commits an entry, confirms a read or extends a lease, so a wrong beat cannot affect safety.
+ * <p>Between quiet replicas, a heartbeat of the host counts as contact. Contact only delays elections and step-downs.
+ * It never commits an entry, confirms a read or extends a lease, so a wrong beat cannot affect safety.
  */
 final class Quiescence {
-    /** Election timeouts between the marks of a quiet leader. They end every wake-up that was missed. */
+    /** Election timeouts between the marks of a quiet leader. The marks bound the effect of a lost wake-up message. */
     private static final int TIMEOUTS_PER_MARK = 10;
 
     /** A quiet follower waits at least one election timeout longer for the next mark. */
@@ -42,14 +44,14 @@ final class Quiescence {
         return !beats.equals(HostHeartbeats.NONE);
     }
 
-    /** Whether this server has a host, and all members know the messages. A lease needs heartbeats. */
+    /** Whether the group can become quiet: it runs on a host, all members support it, and no lease needs heartbeats. */
     boolean isPossible() {
         return hasHost()
                 && server.configuration().levels().features() >= Levels.REVISED_RULES
                 && server.configuration().leaseMillis() == 0;
     }
 
-    /** Whether this server may fall quiet: its log is committed and durable, and it has nothing to report. */
+    /** Whether this server may become quiet: its log is committed and durable, and it has nothing to report. */
     boolean isIdle() {
         return isPossible()
                 && server.commitIndex() == server.log.lastIndex()
@@ -71,28 +73,28 @@ final class Quiescence {
         return beats.isDiskHung();
     }
 
-    /** Whether a beat has ever come from the peer. */
+    /** Whether a heartbeat has ever come from the peer. */
     boolean isOnHost(NodeId peer) {
         return beats.silence(peer, server.now()) != Long.MAX_VALUE;
     }
 
-    /** Whether the peer's host has sent a beat within the last election timeout. */
+    /** Whether the peer's host has sent a heartbeat within the last election timeout. */
     boolean isBeating(NodeId peer) {
         return beats.silence(peer, server.now()) < server.electionTimeout();
     }
 
-    /** The last contact with a quiet peer: its last message, or a later beat of its host. */
+    /** The last contact with a quiet peer: its last message, or a later heartbeat of its host. */
     long lastContact(NodeId peer, long lastMessage) {
         long silence = Math.max(0, beats.silence(peer, server.now()));
         return server.now() - Math.min(silence, server.now() - lastMessage);
     }
 
-    /** When a leader that has just fallen quiet sends its next mark. Random, to spread groups that began together. */
+    /** When a leader that has just become quiet sends its next mark. Random, to spread groups that began together. */
     long firstMarkAt() {
         return afterTimeouts(2 + server.random.nextInt(TIMEOUTS_PER_MARK - 1));
     }
 
-    /** More nanoseconds than a quiet leader plans to wait between two marks. */
+    /** An upper bound of the planned time between two marks of a quiet leader, in nanoseconds. */
     long longestRest() {
         return TIMEOUTS_UNTIL_OVERDUE * server.electionTimeout();
     }

@@ -6,7 +6,7 @@ import io.raftkit.model.LogId;
 import java.util.List;
 
 /**
- * A message by which the replicas of an idle group fall quiet or wake up. Sent only between hosts of groups, in
+ * A message by which the replicas of an idle group become quiet or wake up. Sent only between hosts of groups, in
  * clusters that use {@link Levels#REVISED_RULES}.
  */
 public sealed interface QuietMessage extends Message {
@@ -16,7 +16,8 @@ public sealed interface QuietMessage extends Message {
     }
 
     /**
-     * A heartbeat after which the follower may fall quiet. One that does not answers it as an ordinary heartbeat.
+     * A heartbeat after which the follower may become quiet. A follower that stays awake treats it as an ordinary
+     * heartbeat.
      *
      * @param term the leader's
      * @param round as in {@link Message.AppendEntries}
@@ -30,7 +31,7 @@ public sealed interface QuietMessage extends Message {
     }
 
     /**
-     * The response of a follower that has fallen quiet.
+     * The response of a follower that has become quiet.
      *
      * @param term the follower's
      * @param round that of the {@link Mark}
@@ -40,6 +41,9 @@ public sealed interface QuietMessage extends Message {
     record Acknowledgement(long term, long round, Incarnation sender, Levels levels)
             implements QuietMessage, Message.Counted {}
 
-    /** From a follower: it expects heartbeats again. From a former leader: its host's beats no longer stand for it. */
+    /**
+     * Ends the quiet state. A follower sends it to ask for heartbeats again. A former leader sends it so that followers
+     * stop counting its host's heartbeats as contact with a leader.
+     */
     record Wake() implements QuietMessage {}
 }

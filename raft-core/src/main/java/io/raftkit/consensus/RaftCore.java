@@ -37,7 +37,7 @@ public final class RaftCore {
      * Another member, as the leader knows it.
      *
      * @param matchIndex the last entry that is known to be durable there
-     * @param silentNanos nanoseconds since its last response or, while it is quiet, the last beat of its host
+     * @param silentNanos nanoseconds since its last response or, while it is quiet, the last heartbeat of its host
      * @param hasResponded whether it has responded to this leader
      * @param levels those that it supports, if it has reported higher ones than the cluster uses
      * @param isQuiet whether it has acknowledged a quiet mark
@@ -114,7 +114,7 @@ public final class RaftCore {
 
     /**
      * Whether this server's log is lost: it has no entries, and either the configuration names another incarnation of
-     * this server, or the store has set a damaged log aside and this server was not re-added since.
+     * this server, or the store has set a corrupt log aside and this server was not re-added since.
      */
     private static boolean hasLostData(Server server, RecoveredState state) {
         boolean hasEntries = state.log().lastIndex() > state.log().base().index();
@@ -123,7 +123,9 @@ public final class RaftCore {
         return !hasEntries && (isSetAside || Newcomer.hasOtherIncarnation(server));
     }
 
-    /** Such a snapshot would replace the log. */
+    /**
+     * Throws if the snapshot belongs to another cluster than the log, because recovery would discard the log for it.
+     */
     private static void refuseSnapshotOfAnotherCluster(NodeId self, RecoveredLog log, Snapshot snapshot) {
         ClusterId cluster = snapshot.metadata().configuration().clusterId();
         log.configurations().stream()
@@ -299,7 +301,7 @@ public final class RaftCore {
         return role.deadline();
     }
 
-    /** Whether this server has fallen quiet, so that its deadline is many election timeouts away. */
+    /** Whether this server has become quiet, so that its deadline is many election timeouts away. */
     public boolean isQuiet() {
         return role.isQuiet();
     }
@@ -309,7 +311,7 @@ public final class RaftCore {
         return server.commandClock.millisAt(now);
     }
 
-    /** For the testkit: lets the time of the log run so many milliseconds ahead of the wall clock. */
+    /** For the testkit: lets the time of the log run this many milliseconds ahead of the wall clock. */
     public void skipTimeTo(long millis) {
         server.commandClock.skipTo(millis);
     }
@@ -342,12 +344,16 @@ public final class RaftCore {
         server.isBehind = isBehind;
     }
 
-    /** Reports no application version until {@link Input.VersionReleased}, unless it begins a cluster. Before any step. */
+    /**
+     * Hides the application version until {@link Input.VersionReleased} or a bootstrap. Call it before the first step.
+     */
     public void withholdVersion() {
         server.levels.withholdVersion();
     }
 
-    /** Reports no higher application version, even after its release, so that none becomes active. Between steps. */
+    /**
+     * Caps the reported application version, even after its release, to prevent an activation. Call it between steps.
+     */
     public void limitVersion(int highest) {
         server.levels.limitVersion(highest);
     }
@@ -366,7 +372,10 @@ public final class RaftCore {
         server.warmUpEntries = WarmUp.MIN_ENTRIES / divisor;
     }
 
-    /** Names the members that this server's version or shapes wait for. Levels show no shapes and no held version. */
+    /**
+     * Sets the members whose declarations this server's version or schemas still need. The core cannot derive them from
+     * the levels, which show neither schemas nor a held version.
+     */
     public void awaitDeclarations(List<NodeId> members) {
         server.levels.await(members);
     }

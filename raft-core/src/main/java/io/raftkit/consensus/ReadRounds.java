@@ -42,7 +42,7 @@ final class ReadRounds {
         return round;
     }
 
-    /** Begins a round that confirms no reads. */
+    /** Starts a round that confirms no reads. */
     long next() {
         return ++round;
     }
@@ -67,7 +67,7 @@ final class ReadRounds {
         return now >= overdueAt();
     }
 
-    /** Notes that all members were asked to confirm the latest round. */
+    /** Records that all members were asked to confirm the latest round. */
     void askedAll() {
         allAskedIn = round;
     }
@@ -83,7 +83,7 @@ final class ReadRounds {
     }
 
     /**
-     * Begins a round for the waiting reads. When it is confirmed, a state machine that has applied {@code index} may
+     * Starts a round for the waiting reads. When it is confirmed, a state machine that has applied {@code index} may
      * answer them.
      *
      * @return the reads of the round

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     servers to ask. Null for a member of a new cluster
  * @param address where others reach this server, to be recorded by the leader; empty if that is not known
  * @param levels the levels that this server supports
- * @param beats those that this server's host receives
- * @param founding when this server may begin a cluster
+ * @param beats the heartbeats that this server's host receives from other hosts
+ * @param founding when this server may bootstrap a cluster
  */
 public record RecoveredState(
         RecoveredLog log,
@@ -34,7 +34,7 @@ public record RecoveredState(
         members = List.copyOf(members);
     }
 
-    /** The state of a server that may begin a cluster at once. */
+    /** The state of a server that may bootstrap a cluster at once. */
     public RecoveredState(
             RecoveredLog log,
             @Nullable Snapshot snapshot,

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The configuration in a backup that was restored on several servers, before they have met. It has no cluster id, and
- * the fingerprint of the backup in place of each incarnation, so no server can vote by it.
+ * The configuration in a backup that was restored on several servers, before they have contacted each other. It has no
+ * cluster id, and the fingerprint of the backup in place of each incarnation, so no server can vote by it.
  *
  * <p>The servers start as {@link Newcomer}s, and write the first entry of their cluster after the snapshot. Half of the
  * cluster id comes from their incarnations, so each restore gives another cluster. The other half is the fingerprint,

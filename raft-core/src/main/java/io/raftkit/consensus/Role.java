@@ -42,7 +42,7 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
         return false;
     }
 
-    /** Whether this server has fallen quiet: see {@link Quiescence}. */
+    /** Whether this server has become quiet: see {@link Quiescence}. */
     boolean isQuiet() {
         return false;
     }
@@ -180,7 +180,7 @@ abstract sealed class Role implements Input.Visitor<Role>, Message.Visitor<Role>
         return this;
     }
 
-    /** Only a follower falls quiet. For other roles, a mark is an ordinary heartbeat. */
+    /** Only a follower becomes quiet. For other roles, a mark is an ordinary heartbeat. */
     @Override
     public Role onQuietMessage(QuietMessage message) {
         return message instanceof QuietMessage.Mark mark ? onAppendEntries(mark.heartbeat()) : this;

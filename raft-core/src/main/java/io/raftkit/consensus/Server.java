@@ -80,7 +80,7 @@ final class Server {
 
     MemberPolicy memberPolicy = MemberPolicy.NONE;
 
-    /** The levels that the other members named when they met this server to begin the cluster. Not durable. */
+    /** The levels that the other initial members reported during the bootstrap. Not durable. */
     final Map<NodeId, Levels> levelsOfFirstMembers = new TreeMap<>();
 
     private boolean wantsSessions;
@@ -165,7 +165,7 @@ final class Server {
         return inForce.configuration();
     }
 
-    /** The index of the configuration in force. */
+    /** The index of the current configuration. */
     long configurationIndex() {
         return inForce.index();
     }
@@ -180,7 +180,7 @@ final class Server {
         return log.termAt(commitIndex) == currentTerm();
     }
 
-    /** Whether the configuration in force is committed, so that it cannot be truncated. */
+    /** Whether the current configuration is committed, so that it cannot be truncated. */
     boolean isConfigurationCommitted() {
         return inForce.index() <= commitIndex;
     }
@@ -244,7 +244,7 @@ final class Server {
 
     /**
      * Whether this server may vote. It need not be a voter by its own configuration, which may be older than the
-     * candidate's (diss. 4.2.2). But it must not have lost earlier votes: a configuration that is in force, or that
+     * candidate's (diss. 4.2.2). But it must not have lost earlier votes: a configuration that is active, or that
      * truncating uncommitted entries could restore, must name its incarnation. While its log is empty, the
      * configuration that has admitted it decides.
      */
@@ -278,13 +278,13 @@ final class Server {
         return outbox.oldestWriteWaits() >= electionTimeout() || quietness.isDiskHung();
     }
 
-    /** Notes a message from the leader, which renews its lease (diss. 6.4.1). */
+    /** Records a message from the leader, which renews its lease (diss. 6.4.1). */
     void heardFromLeader() {
         lastLeaderContact = now();
         search.end();
     }
 
-    /** When this server may vote for another leader, by the lease of the configuration in force. */
+    /** When this server may vote for another leader, by the lease of the current configuration. */
     long leaseEndsAt() {
         return lastLeaderContact + configuration().leaseMillis() * NANOS_PER_MILLI;
     }
@@ -293,7 +293,7 @@ final class Server {
         return configuration().leaseMillis() > 0 && now() < leaseEndsAt();
     }
 
-    /** Notes that another server has committed a configuration without this one. */
+    /** Records that another server has committed a configuration without this one. */
     void removed(long configurationIndex) {
         boolean isNewer = configurationIndex > removedBy
                 && configurationIndex >= Math.max(configurationIndex(), search.admittingIndex());
@@ -305,7 +305,7 @@ final class Server {
         }
     }
 
-    /** Whether a peer is neither in the latest committed configuration nor in the one in force. */
+    /** Whether a peer is neither in the latest committed configuration nor in the current one. */
     boolean isRemoved(NodeId peer) {
         Configurations.At committed = configurations.committed(commitIndex);
         return committed != null
@@ -317,7 +317,7 @@ final class Server {
         return configurations.haveNamed(of);
     }
 
-    /** Notes that a cluster has admitted this new server. The log will bring everything else. */
+    /** Records that a cluster has admitted this new server. The log will bring everything else. */
     void admitted(Configuration by, long index) {
         search.admitted(by, index);
         isAdmittedVoter = by.isVoter(self, incarnation);
@@ -373,7 +373,7 @@ final class Server {
         adoptLatestConfiguration();
     }
 
-    /** Notes the timestamp of an entry; they never go back. */
+    /** Records the timestamp of an entry; they never go back. */
     private void logged(long timestamp) {
         lastTimestamp = Math.max(lastTimestamp, timestamp);
         commandClock.logged(lastTimestamp);

@@ -42,7 +42,7 @@ final class Spares {
         }
     }
 
-    /** The configuration that should follow the one in force; an equal one if no change is due. */
+    /** The configuration that should follow the current one; an equal one if no change is due. */
     Configuration next(Predicate<Member> hasCaughtUp) {
         Configuration current = server.configuration();
         List<Member> ready = candidates(0).stream().filter(hasCaughtUp).toList();
@@ -62,13 +62,16 @@ final class Spares {
         return next;
     }
 
-    /** Whether the member is not about to get a vote. It must show anew that it keeps up when it is needed. */
+    /** Whether the member is not about to be promoted. A spare must pass a new catch-up check when it is needed. */
     boolean isInReserve(NodeId id) {
         return keepsVoters()
                 && candidates(0).stream().noneMatch(member -> member.id().equals(id));
     }
 
-    /** Whether the group may fall quiet. Before a change, it stays awake and asks the silent member with each heartbeat. */
+    /**
+     * Whether the group may become quiet. Before a change, it stays awake and asks the silent member with each
+     * heartbeat.
+     */
     boolean isIdle() {
         long ahead = server.quietness.longestRest();
         return candidates(ahead).stream().noneMatch(member -> followers.isAlive(member.id()))
@@ -112,7 +115,10 @@ final class Spares {
                 .toList();
     }
 
-    /** A member that was added and has never connected keeps its time to start. */
+    /**
+     * Whether only silent spares, including this one, block an upgrade. A spare that has never connected does not
+     * count, so that it has time to start.
+     */
     private boolean holdsBackVersion(Member spare, List<Member> silent) {
         List<NodeId> ids = silent.stream().map(Member::id).toList();
         Levels ofOthers = followers.understoodBy(id -> !ids.contains(id));

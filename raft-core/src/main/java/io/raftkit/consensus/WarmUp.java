@@ -1,13 +1,13 @@
 package io.raftkit.consensus;
 
 /**
- * A server that has just restarted replays its log and compiles its code, so it is the last choice for leader. This is
- * only a preference: it still votes, campaigns, and takes over when it is asked.
+ * A server that has just restarted replays its log and is still being JIT-compiled, so it is the last choice for
+ * leader. This is only a preference: it still votes, campaigns, and takes over when it is asked.
  */
 final class WarmUp {
     private static final long NANOS = 60_000_000_000L;
 
-    /** With fewer entries, there is little to replay, and the other servers have not compiled their code either. */
+    /** Shorter logs need no warm-up: there is little to replay, and the other servers' JVMs are still cold too. */
     static final long MIN_ENTRIES = 100_000;
 
     private long endsAt = Long.MIN_VALUE;
