@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * An open session at its client: sends each command until its outcome is known or the session ends. {@code Session}
  * documents the public methods.
  *
- * <p>This object is the only lock for the session, its {@link CommandWindow}, {@link Renewal} and {@link ResultRetention}. It
- * is never held while a request is sent or the application is called.
+ * <p>This object is the only lock for the session, its {@link CommandWindow}, {@link Renewal} and
+ * {@link ResultRetention}. It is never held while a request is sent or the application is called.
  */
 public final class ClientSession {
     private static final Duration SHORTEST_DELAY = Duration.ofMillis(10);
@@ -93,7 +93,7 @@ public final class ClientSession {
     private final @Nullable MachinePrefix machine;
     private final Runnable stop;
     private final Renewal renewal;
-    private final ResultRetention keeping;
+    private final ResultRetention retention;
     private final Deadlines deadlines;
     private final RetransmissionTimer retransmission;
 
@@ -116,7 +116,7 @@ public final class ClientSession {
         this.timeout = timeout;
         this.machine = machine;
         this.renewal = new Renewal(this, window, link, timeout, openedAt);
-        this.keeping = new ResultRetention(this, window, link);
+        this.retention = new ResultRetention(this, window, link);
         this.backlog = new SessionBacklog(window, link);
         this.deadlines = new Deadlines(link);
         this.retransmission = new RetransmissionTimer(link::schedule, this::oldest, renewal::renewNow);
@@ -136,7 +136,10 @@ public final class ClientSession {
         return new OutcomeUnknownException(what + ": the command may or may not be applied");
     }
 
-    /** The type alone does not tell a command after the end from one that was pending. */
+    /**
+     * The error for a command after the session's end. Only its message distinguishes it from that of a pending
+     * command.
+     */
     private static RaftException notSent(String reason) {
         return new SessionExpiredException(reason + "; this attempt was not sent");
     }
@@ -223,7 +226,7 @@ public final class ClientSession {
         return withoutAddress(sendUnless(refusal, answer));
     }
 
-    /** Checks a command, and numbers it without giving it a place in the order of the session. */
+    /** Checks a prepared command and assigns its ticket. The command gets no sequence number yet. */
     public long ticketFor(Bytes command) {
         link.check(addressed(command));
         synchronized (this) {
@@ -351,7 +354,7 @@ public final class ClientSession {
         if (window.isNarrowed()) {
             sendMore(sent);
         }
-        keeping.begin();
+        retention.begin();
         renewal.renewed(sent.sentAt);
         lastIndex = Math.max(lastIndex, index);
         delay = SHORTEST_DELAY;
@@ -380,7 +383,7 @@ public final class ClientSession {
     /** A later request was answered, so attempts before {@code next} without an answer are lost. */
     synchronized void overtaken(long next) {
         window.arrivedBefore(next);
-        keeping.again();
+        retention.again();
         if (!window.isEmpty()) {
             resendLater();
         }

@@ -85,7 +85,7 @@ final class Command {
             return Optional.empty();
         }
         if (refusal == null) {
-            refusal = harmless == null ? new NotLeaderException("it was not sent", null) : harmless;
+            refusal = harmless == null ? new NotLeaderException("the command was not sent", null) : harmless;
         }
         return Optional.of(refusal);
     }
@@ -97,8 +97,8 @@ final class Command {
     }
 
     /**
-     * The requests that decide this command, for use by others. Those of the undecided commands before it come first,
-     * because a session applies them in their order.
+     * The requests for this command's handle, by which any process can resolve its outcome. Earlier undecided commands
+     * come first, because a session applies commands in order.
      */
     List<SessionRequest> handOut(long session) {
         if (ticket != 0) {

@@ -38,10 +38,10 @@ final class CommandWindow {
     /** The sequence numbers of commands with a handle, until the cluster has confirmed that it keeps their results. */
     private final NavigableSet<Long> toKeep = new TreeSet<>();
 
-    /** A command is sent only if it begins within so many bytes of the first pending one. */
+    /** The send window in bytes, counted from the first pending command. */
     private long reachBytes = UNLIMITED;
 
-    /** The same in commands. It is lower after the leader has refused one for its backlog. */
+    /** The send window in commands. It shrinks when an overloaded leader refuses a command. */
     private long reachCommands = MAX_PENDING;
 
     /** Only commands before this one are sent until {@link #queueAgain}: later ones would arrive behind a gap. */
@@ -78,7 +78,7 @@ final class CommandWindow {
         return lastSequence - pending.size();
     }
 
-    /** Notes that an undecided command has a handle, so that others may send it and ask for its result. */
+    /** Records that an undecided command has a handle, so that others may send it and ask for its result. */
     void hasHandle(Command command) {
         command.isUncertain = true;
         if (command.ticket == 0) { // the results of prepared commands are always kept
@@ -104,7 +104,10 @@ final class CommandWindow {
         return requests;
     }
 
-    /** Lets {@link #answered} pass the commands of this request. They were decided, so none has got a handle since. */
+    /**
+     * Records that the cluster keeps these results, so that {@link #answered} may advance past them. Clearing the whole
+     * range is safe: its commands were decided already, so none has received a handle since.
+     */
     void kept(KeepAlive request) {
         long end = request.keepFrom() + Long.SIZE - Long.numberOfLeadingZeros(request.keep());
         toKeep.subSet(request.keepFrom(), end).clear();
@@ -146,7 +149,7 @@ final class CommandWindow {
         return isSending;
     }
 
-    /** Begins an attempt for the next command that must be sent; null if there is none. */
+    /** Starts an attempt for the next command that must be sent; null if there is none. */
     @Nullable
     Command takeUnsent() {
         Command next = hasSendable() ? unsent.pollFirst() : null;
@@ -167,7 +170,7 @@ final class CommandWindow {
                 && next.sequence < gapAt;
     }
 
-    /** Notes that the leader had room only for the commands before this one. */
+    /** Shrinks the send window, because the leader had room only for the commands before this one. */
     void throttle(Command refused) {
         if (!refused.isDecided) {
             gapAt = Math.min(gapAt, refused.sequence);
@@ -175,7 +178,7 @@ final class CommandWindow {
         }
     }
 
-    /** Notes that an attempt has ended with an unknown outcome. */
+    /** Shrinks the send window in bytes to its minimum, after an attempt has ended with an unknown outcome. */
     void narrow() {
         reachBytes = MIN_REACH_BYTES;
     }
@@ -184,14 +187,14 @@ final class CommandWindow {
         return reachBytes != UNLIMITED || reachCommands < MAX_PENDING;
     }
 
-    /** Notes an answer that has not waited behind a backlog. */
+    /** Grows the send window by one command after a fast response, if no command is waiting to be sent. */
     void unthrottle() {
         if (unsent.isEmpty() && gapAt == UNLIMITED) {
             reachCommands = Math.min(MAX_PENDING, reachCommands + 1);
         }
     }
 
-    /** Notes a prompt answer, so that the reach doubles with each round trip. */
+    /** Grows the send window in bytes after a prompt response, so that it doubles with each round trip. */
     void widen(Command answered, long maxBytes) {
         reachBytes += reachBytes == UNLIMITED ? 0 : answered.bytes.length();
         if (reachBytes > maxBytes) {

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Everything that is needed to decide a command. Encoded as the id of the cluster (16 bytes) and the requests, each
- * prefixed with its length.
+ * Everything that is needed to resolve a command's outcome, even in another process. Encoded as the id of the cluster
+ * (16 bytes) and the requests, each prefixed with its length.
  *
  * @param requests those of all commands from the first undecided one up to this one, because a session applies them in
  *     their order; for a prepared command, only its own

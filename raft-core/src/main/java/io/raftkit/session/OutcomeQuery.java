@@ -42,7 +42,7 @@ public final class OutcomeQuery {
     private final AtomicInteger round = new AtomicInteger();
     private final AtomicInteger probes = new AtomicInteger();
 
-    /** Requests without an answer, which are cancelled at the end. Ordered, so that simulations repeat. */
+    /** Requests without an answer, which are cancelled at the end. Ordered, so that simulations are deterministic. */
     private final Map<Long, CompletableFuture<Applied>> open = new ConcurrentSkipListMap<>();
 
     private final AtomicLong sentCount = new AtomicLong();
@@ -90,7 +90,7 @@ public final class OutcomeQuery {
     }
 
     /**
-     * The address of the command, on which the form of its result depends; null if it has none.
+     * The command's state machine prefix, which determines the format of its result; null if it has none.
      *
      * @param assumed is returned if the handle no longer has the command, because a node has refused it
      */
@@ -112,7 +112,7 @@ public final class OutcomeQuery {
         return answer;
     }
 
-    /** One short timer after the other, so that none holds the handle for long after the answer. */
+    /** Probes and enforces the deadline by a chain of short timers. One long timer would keep the handle in memory. */
     private void watch(long begunAt, int seenRound) {
         Duration left = maxWait.minusNanos(link.nanoTime() - begunAt);
         if (left.compareTo(PROBE_INTERVAL) <= 0) {
@@ -141,7 +141,7 @@ public final class OutcomeQuery {
         });
     }
 
-    /** The next handle is shorter, so that the next attempt continues from here. */
+    /** Fails with a handle that omits the requests decided so far, so that the next query continues from there. */
     private void fail(String when) {
         List<SessionRequest> all = handle.requests();
         Handle undecided = new Handle(handle.cluster(), all.subList(decided.get(), all.size()));
@@ -154,7 +154,7 @@ public final class OutcomeQuery {
         }
     }
 
-    /** Begins the next round, unless it has begun since this call was scheduled. */
+    /** Starts the next round, unless it has begun since this call was scheduled. */
     private void sendAfter(int lastRound) {
         if (answer.isDone() || !round.compareAndSet(lastRound, lastRound + 1)) {
             return;

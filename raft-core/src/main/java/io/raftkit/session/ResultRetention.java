@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Tells the cluster to keep the results of commands that have a handle. Until it has confirmed that, the {@link
- * CommandWindow} does not acknowledge them, which would discard them.
+ * Asks the cluster to keep the results of commands that have a handle. Until the cluster confirms, the
+ * {@link CommandWindow} does not acknowledge those results, because an acknowledgement would discard them.
  */
 final class ResultRetention {
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -33,7 +33,7 @@ final class ResultRetention {
         }
     }
 
-    /** Like {@link #begin}, but earlier requests may be lost. */
+    /** Like {@link #begin}, but also sends while earlier requests are in flight, because those may be lost. */
     void again() {
         if (window.hasResultsToKeep()) {
             isBusy = true;

@@ -6,9 +6,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether a session that the leader has throttled accepts more commands than it may send.
  *
- * <p>An import that limits its pending commands must lose none, but a flood must not queue minutes of work. So commands
- * are accepted while the pending ones take at most 1.5 times {@code requestTimeout} at the measured rate of answers;
- * the extra half allows for errors of the measurement. After a refusal, none is accepted until the flood pauses.
+ * <p>A bulk load that bounds its pending commands should see no refusals, but an unbounded producer must not queue
+ * minutes of work. So commands are accepted while the pending ones take at most 1.5 times {@code requestTimeout} at the
+ * measured rate of answers; the extra half allows for errors of the measurement. After a refusal, none is accepted
+ * until the producer pauses.
  *
  * <p>Not thread-safe: the lock of its {@link ClientSession} guards it.
  */
@@ -31,7 +32,7 @@ final class SessionBacklog {
         this.link = link;
     }
 
-    /** Notes an answer, after the window has moved. */
+    /** Records an answer, after the window has moved. */
     void answered() {
         if (window.isEmpty()) {
             previous = null;

@@ -8,16 +8,16 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Limits the sessions that one node or client opens at a time. Without a limit, all attempts of an overload time out in
- * the queues, are repeated, and leave sessions that no client knows. Thread-safe.
+ * Limits how many sessions one node or client opens concurrently. Without a limit, attempts under overload time out in
+ * the queues, are retried, and leave orphaned sessions. Thread-safe.
  *
- * <p>Further openings wait for up to half of {@code requestTimeout}, so that a burst passes. Once one has waited that
- * long, the limit is a tenth until the overload ends.
+ * <p>Further attempts queue for up to half of {@code requestTimeout}, which absorbs bursts. Once an attempt exceeds
+ * that wait, the maximum wait falls to a tenth of the timeout until the overload ends.
  */
 public final class SessionOpenLimiter {
     private static final int MAX_RUNNING = 512;
 
-    /** About 10 MiB. A limit in time alone would let a flood fill the heap. */
+    /** The maximum queue length, about 10 MiB of heap. A time limit alone would let a flood fill the heap. */
     private static final int MAX_WAITING = 20_000;
 
     /** A link whose openings are limited. */

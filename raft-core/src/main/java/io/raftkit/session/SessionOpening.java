@@ -38,7 +38,7 @@ public final class SessionOpening<S> {
     /**
      * Creates an opening that starts with {@link #begin}.
      *
-     * @param machine the state machine that gets the commands; null if they have no address
+     * @param machine the state machine that gets the commands; null if they have no state machine prefix
      * @param facade wraps the session. The caller then holds the opening's own future, so the session is closed if the
      *     caller has cancelled it.
      * @throws IllegalArgumentException if the timeout is out of range
@@ -69,7 +69,7 @@ public final class SessionOpening<S> {
         return opened;
     }
 
-    /** Begins the next attempt, unless it has begun since this call was scheduled. */
+    /** Starts the next attempt, unless it has begun since this call was scheduled. */
     private void attemptAfter(int last) {
         if (opened.isDone() || !attempts.compareAndSet(last, last + 1)) {
             return;

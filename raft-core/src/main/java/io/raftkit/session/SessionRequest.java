@@ -172,7 +172,7 @@ public sealed interface SessionRequest {
     /** Decodes the request in an entry. */
     static SessionRequest of(LogEntry entry) {
         SessionRequest request = decode(entry.payload());
-        // A leader that was replaced meanwhile has forwarded it: the outage must not count.
+        // An Expire of another term was forwarded by a deposed leader. Ignore it: an outage must not expire sessions.
         return request instanceof Expire expire && expire.term() != entry.term()
                 ? new Expire(expire.term(), List.of())
                 : request;
@@ -184,7 +184,7 @@ public sealed interface SessionRequest {
      * @throws IllegalArgumentException if the bytes are not a request
      */
     static SessionRequest decode(Bytes encoded) {
-        if (encoded.length() >= HEADER_BYTES && encoded.at(0) == APPLY) { // almost all are: allocate no buffer
+        if (encoded.length() >= HEADER_BYTES && encoded.at(0) == APPLY) { // the common case needs no ByteBuffer
             return new Apply(
                     encoded.longAt(1),
                     encoded.longAt(1 + Long.BYTES),
@@ -217,14 +217,14 @@ public sealed interface SessionRequest {
                             source.getLong(),
                             source.getLong(),
                             source.remaining() == Long.BYTES ? source.getLong() : 0);
-                default -> throw new IllegalArgumentException("a session has no request " + kind);
+                default -> throw new IllegalArgumentException("unknown kind of session request: " + kind);
             };
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("the request of a session is incomplete", e);
         }
     }
 
-    /** Without a ticket, the request would pass for one that earlier releases know. */
+    /** Reads a positive ticket. With ticket 0, the request would bypass the check that protects earlier releases. */
     private static long ticket(ByteBuffer source) {
         long ticket = source.getLong();
         if (ticket <= 0) {

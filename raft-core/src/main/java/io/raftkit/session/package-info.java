@@ -6,7 +6,7 @@
  *   SessionOpening ─▶ ClientSession        sends commands, handles their answers, ends the session
  *                       ├ CommandWindow    the commands without an answer, and which of them to send again
  *                       ├ Renewal          keep-alive requests, and how long the session certainly lasts
- *                       ├ Keeping          makes the cluster keep the results that handles may ask for
+ *                       ├ ResultRetention  makes the cluster keep the results that handles may ask for
  *                       ├ RetransmissionTimer
  *                       └ Deadlines ─▶ Handle ─▶ OutcomeQuery
  * </pre>
