@@ -60,7 +60,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  raftkit member --help                             add, remove and replace members",
             "  raftkit group --help                              list, create, move and remove the groups of hosts",
             "  raftkit backup backup.raft                        save every acknowledged write",
-            "  raftkit restore --help                            begin a new cluster from a backup",
+            "  raftkit restore --help                            start a new cluster from a backup",
             "  raftkit storage verify --data DIR                 check the log of a node",
             "  raftkit recover --data DIR                        recover from the permanent loss of a majority",
             "",
@@ -150,7 +150,7 @@ public final class Main {
         return command.getCommandSpec().exitCodeOnInvalidInput();
     }
 
-    /** Picocli reports a missing argument first, even if it is only misspelt. */
+    /** Describes an unknown argument. Picocli would report a misspelt required option as missing instead. */
     private static String unknown(CommandLine command, List<String> arguments) {
         String similar = new UnmatchedArgumentException(command, arguments)
                 .getSuggestions().stream().map(each -> "'" + each + "'").collect(Collectors.joining(", "));
