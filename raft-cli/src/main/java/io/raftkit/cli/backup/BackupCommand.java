@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description = {
             "Saves every write that a running cluster has acknowledged before this command, and verifies the file.",
-            "Prints the cluster, the last entry and its time. Needs the token of administrators, if there are tokens."
+            "Prints the cluster, the last entry and its time. Needs an administrator token, if tokens are set."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -52,7 +52,7 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Option(
             names = "--all-groups",
-            description = "Save each group of the hosts as NAME.raft. Each is of its own moment, not all of the same.")
+            description = "Save every group as NAME.raft. The groups are saved at different points in time.")
     private boolean isOfAllGroups;
 
     @Option(
@@ -93,7 +93,7 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    /** A server without a status, such as one whose page is switched off, can still make a backup. */
+    /** Whether a server reports diverged replicas. False if no status is available, which must not prevent a backup. */
     private static boolean differ(ClusterAccess servers) {
         try {
             return servers.servers().values().stream().anyMatch(ServerView::reportsDifference);

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The options that describe a first server of a restored cluster. */
+/** The options that describe an initial member of a restored cluster. */
 final class FirstServer {
     @Option(names = "--id", required = true, paramLabel = "ID", description = "The id of the server.")
     private @Nullable NodeId id;
@@ -29,23 +29,26 @@ final class FirstServer {
     @Option(
             names = "--addr",
             paramLabel = "HOST:PORT",
-            description = "Its address for other nodes, if it begins alone.")
+            description = "The server's Raft address, if it is the only initial member.")
     private @Nullable String address;
 
     @Option(
             names = "--members",
             split = ",",
             paramLabel = "ID=HOST:PORT",
-            description = "All first members, instead of --addr. Restore the same file with this list on each.")
+            description = "All initial members, instead of --addr. Restore the same file with this list on each.")
     private List<String> members = List.of();
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
 
-    @Option(names = "--data", required = true, paramLabel = "DIR", description = "Its new data directory.")
+    @Option(names = "--data", required = true, paramLabel = "DIR", description = "The new data directory.")
     private Path data = Path.of("");
 
-    @Option(names = "--group", paramLabel = "NAME", description = "Its setting 'group'. Default: that in the backup.")
+    @Option(
+            names = "--group",
+            paramLabel = "NAME",
+            description = "The server's setting 'group'. Default: as in the backup.")
     private @Nullable GroupId group;
 
     @Mixin
@@ -105,7 +108,7 @@ final class FirstServer {
         }
     }
 
-    /** The value of {@code --addr} as the members of a cluster record it. */
+    /** Validates {@code --addr}, and normalizes it to the form that a configuration stores. */
     static String reachable(String address) {
         return reachable("--addr", address);
     }

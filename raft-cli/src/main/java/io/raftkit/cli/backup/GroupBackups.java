@@ -79,7 +79,7 @@ final class GroupBackups {
         return 0;
     }
 
-    /** The facts of a replica have the text of its health, but not the cause. All releases use these words. */
+    /** Whether a replica reports divergence. Matches the health text, whose wording is the same in all releases. */
     static boolean differs(SurveyedGroup group) {
         return group.replicas().values().stream()
                 .anyMatch(replica -> replica.problem().contains(" in the results or events of ")
@@ -91,7 +91,7 @@ final class GroupBackups {
         return requireOf(group, hosts.backup(group.name(), group.hosts()));
     }
 
-    /** A request has only the name of the group, so the backup must show that it is of the right cluster. */
+    /** Verifies that the backup comes from the expected cluster, because the request carries only the group name. */
     static SnapshotStream requireOf(SurveyedGroup group, SnapshotStream backup) throws IOException {
         ClusterId sender = backup.snapshot().metadata().configuration().clusterId();
         if (!group.cluster().equals(ClusterId.NONE) && !sender.equals(group.cluster())) {
@@ -102,7 +102,7 @@ final class GroupBackups {
         return backup;
     }
 
-    /** Files of an earlier backup would pass for part of this one. */
+    /** Requires a new or empty directory: files of an earlier backup would be mistaken for part of this one. */
     private static void requireEmpty(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             try (Stream<Path> files = Files.list(directory)) {

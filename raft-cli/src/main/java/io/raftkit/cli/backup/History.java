@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The data of a stopped node or replica, only read: its log, and the earlier states that the log continues. */
+/** A read-only view of a stopped node or replica: its log, and the states from which that log can be replayed. */
 final class History {
     /**
      * A state from which entries can be applied.
@@ -84,7 +84,7 @@ final class History {
     }
 
     /**
-     * A state from before the cut; empty if the log is applied from its first entry.
+     * Finds a snapshot or state at or before the rewind point; empty if the log is replayed from its first entry.
      *
      * @param backup a file to use instead of the server's own snapshots
      * @throws BadInputException with the earliest entry that can be reached, if there is no such state
@@ -113,7 +113,7 @@ final class History {
             requireUsable(onDisk.index(), onDisk.state());
             return Optional.of(onDisk);
         }
-        if (backup == null) { // names the cause if the snapshots are foreign or moved
+        if (backup == null) { // reports foreign or moved snapshots as the cause
             stored.assess(StoredFiles.unreadState(state)).tolerateOnly(Finding.CORRUPT, Finding.GAP, Finding.DIVERGED);
         }
         String reach = Stream.of(earliest, onDisk)
@@ -122,7 +122,7 @@ final class History {
                 .map(Start::position)
                 .map(first ->
                         " can go back to " + RewindPoint.describe(first.lastIncluded(), first.timestamp()) + " at most")
-                .orElse(" has no snapshot or state that its log continues");
+                .orElse(" has no snapshot or state from which its log can be replayed");
         throw new BadInputException(data + reach + ". Its log begins after entry " + base + ": name a backup from"
                 + " after that entry with --from, try the directory of another member, or restore a backup");
     }
@@ -141,7 +141,10 @@ final class History {
         }
     }
 
-    /** Only an entry that is still in the log shows, by its time, that the backup is of the same cluster. */
+    /**
+     * Verifies a backup. Its last entry must still be in the log, because only that entry's timestamp shows that the
+     * backup comes from the same cluster.
+     */
     private Start backup(Path file) throws IOException {
         Snapshot saved = SnapshotArchive.verify(file, read -> {});
         Start start = ifContinued(file, saved.metadata(), StoreDescription.State.onHeap());

@@ -11,7 +11,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** The state computed from a log that begins with the first entry of the cluster. A server may write it meanwhile. */
+/** The state computed by replaying a log that was never compacted. The server may keep running meanwhile. */
 final class LogState {
     private final LogReplay replay;
 
@@ -20,7 +20,7 @@ final class LogState {
     /**
      * Reads a log.
      *
-     * @throws IOException if it is damaged, empty, or does not begin with the first entry
+     * @throws IOException if the log is corrupt, empty, or does not begin with the first entry
      */
     LogState(Path log, StateMachine empty) throws IOException {
         replay = new LogReplay(empty);

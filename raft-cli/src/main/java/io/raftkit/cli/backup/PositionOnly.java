@@ -23,7 +23,7 @@ final class PositionOnly implements DurableStateMachine, Verifiable, AutoCloseab
         this.release = release;
     }
 
-    /** Opening any other directory would create files in it. */
+    /** Whether the directory holds a state. Check this first, because opening would otherwise create files there. */
     static boolean existsIn(Path directory) {
         return RocksDbStates.isIn(directory)
                 || Files.exists(directory.resolve("pages"))

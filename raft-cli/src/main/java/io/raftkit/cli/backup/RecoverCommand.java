@@ -37,11 +37,10 @@ import picocli.CommandLine.Spec;
         name = "recover",
         description = {
             "Recovers a cluster from one surviving server after the permanent loss of a majority.",
-            "Stop all servers first. Name the data directories that are left: the command shows what each contains,"
-                    + " and",
-            "which writes may be missing. With --yes, the most complete one becomes the only member of a new cluster,",
+            "Stop all servers first. Pass the surviving data directories: the command shows what each contains, and",
+            "which writes may be missing. With --yes, the most up-to-date one alone starts a new cluster,",
             "and the data of the others is set aside. Nodes of the old cluster cannot disturb the new one.",
-            "With --until, it goes back to before a wrong command instead, and only reads the directory."
+            "With --until, rewinds to before an unwanted command instead, and writes the result to a new directory."
         },
         footer = {
             "",
@@ -100,7 +99,7 @@ public final class RecoverCommand implements Callable<Integer> {
     /** The output for {@code --json}. Also printed after a failure, because it says whether data was changed. */
     private final ObjectNode json = JsonNodeFactory.instance.objectNode().put("recovered", false);
 
-    /** The damage of each directory that has some. */
+    /** For each corrupt directory, a description of the corruption. */
     private final Map<Path, String> damages = new LinkedHashMap<>();
 
     @Override
@@ -148,7 +147,7 @@ public final class RecoverCommand implements Callable<Integer> {
                 .put("snapshotIndex", found.snapshot().index());
     }
 
-    /** Leaves out directories that are too damaged to be opened, unless all are. */
+    /** Opens the directories. Skips those that are too corrupt to open, and fails only if none can be opened. */
     private void openInto(List<StoppedServer> survivors) throws IOException {
         for (int i = 0; i < directories.size(); i++) {
             Path path = directories.get(i);

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Recovers each group that has no majority without the lost hosts, from its most complete survivor.",
-            "Gives up the writes that only the lost hosts have. Repeat it after an interruption."
+            "Recovers each group that has no majority without the lost hosts, from its most up-to-date survivor.",
+            "Writes that only the lost hosts have are lost. If the command is interrupted, run it again."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -33,10 +33,10 @@ public final class RecoverGroupsCommand implements Callable<Integer> {
             required = true,
             split = ",",
             paramLabel = "HOST",
-            description = "The hosts that are lost for good. All others must answer.")
+            description = "The permanently lost hosts. All other hosts must answer.")
     private List<NodeId> lost = List.of();
 
-    @Option(names = "--yes", description = "Confirm that they do not run, and will not start again.")
+    @Option(names = "--yes", description = "Confirm that the lost hosts are stopped and will never start again.")
     private boolean isConfirmed;
 
     @Mixin

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code recover --until}: begins a new cluster in a new directory, without the last entries of a log. */
+/** {@code recover --until}: starts a new cluster in a new directory, without the last entries of a log. */
 final class RecoverUntil {
     @Option(
             names = "--until",
@@ -50,7 +50,7 @@ final class RecoverUntil {
     @Option(
             names = "--from",
             paramLabel = "FILE",
-            description = "With --until: a backup to begin with, if no snapshot of the server is old enough.")
+            description = "With --until: a backup to start from, if no snapshot of the server is old enough.")
     private @Nullable Path backup;
 
     /** The options that all recoveries have. */
@@ -62,7 +62,7 @@ final class RecoverUntil {
 
     private record Plan(StoredEntries entries, RewindPoint cut, History.@Nullable Start start, Endpoint self) {}
 
-    /** Prints what is kept and given up, and then does that if it is confirmed. */
+    /** Prints which entries are kept and which are discarded. If confirmed, writes the new cluster. */
     void run(Source source, boolean isConfirmed, Consumer<String> out, ObjectNode json) throws IOException {
         Path target = into;
         if (isConfirmed && target == null) {
@@ -99,7 +99,9 @@ final class RecoverUntil {
                         + ".";
     }
 
-    /** Keeps the server from running meanwhile. A copy may have no lock file, or be on a disk that is only read. */
+    /**
+     * Locks the log so that the server cannot start. Skipped if the lock file is missing or read-only, as in a copy.
+     */
     private static Closeable lock(Path data) throws IOException {
         Path file = data.resolve("log").resolve("raft.lock");
         return Files.isWritable(file) ? DirectoryLock.take(file) : () -> {};
@@ -136,7 +138,7 @@ final class RecoverUntil {
                         .flatMap(latest -> latest.member(node))
                         .map(Member::address))
                 .orElseThrow(
-                        () -> new BadInputException("node " + node + " is no member: name its address with --addr"));
+                        () -> new BadInputException("node " + node + " is not a member: name its address with --addr"));
         return new Plan(history.entries(), cut, start.orElse(null), new Endpoint(node, FirstServer.reachable(address)));
     }
 

@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The restore of groups while a host runs a release before 0.4.0, which knows neither steps nor origins. */
+/** Restores groups if some host is older than 0.4.0, and so can neither run job steps nor tell a group's origin. */
 final class RestoreByJoining {
-    /** So many groups may wait for their joining members, while the next ones are sent. */
+    /** The batch size: after uploading this many groups, the command waits until their members have joined. */
     private static final int GROUPS_AT_A_TIME = 50;
 
     private final ServerOptions servers;
@@ -54,11 +54,14 @@ final class RestoreByJoining {
         }
         if (!incomplete.isEmpty()) {
             throw new IOException(plans.size() + " groups are restored, but " + incomplete.size()
-                    + " that existed may be left of an interrupted restore. The first: " + incomplete.get(0));
+                    + " that existed may be left over from an interrupted restore. The first: " + incomplete.get(0));
         }
     }
 
-    /** Checks all files, names and hosts before anything is changed. Adds doubtful groups to a list. */
+    /**
+     * Checks all files, names and hosts before anything is changed. Adds existing groups that look partly restored to
+     * {@code incomplete}.
+     */
     private List<Plan> plans(Map<GroupId, Path> files, Deployment deployment, List<String> incomplete)
             throws IOException {
         List<Plan> plans = new ArrayList<>();
@@ -67,7 +70,7 @@ final class RestoreByJoining {
             List<NodeId> hosts = goal.givenHosts(name, deployment.survey());
             Optional<SurveyedGroup> existing = deployment.find(name);
             if (existing.isPresent()) {
-                if (!goal.isOnlyMissing()) { // these hosts cannot prove that it has begun with this backup
+                if (!goal.isOnlyMissing()) { // old hosts cannot prove that the group came from this backup
                     throw RestoreGroups.exists(name);
                 }
                 incompleteness(existing.get(), hosts).ifPresent(incomplete::add);
@@ -105,7 +108,7 @@ final class RestoreByJoining {
             } catch (IOException e) {
                 throw new IOException(
                         "group " + plan.group() + " is restored on " + first + ", but " + other + " has not joined it: "
-                                + ErrorText.of(e) + ". Go on with 'raftkit group join'",
+                                + ErrorText.of(e) + ". Continue with 'raftkit group join'",
                         e);
             }
         }

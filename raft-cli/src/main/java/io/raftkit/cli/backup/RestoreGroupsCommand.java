@@ -36,8 +36,8 @@ import picocli.CommandLine.Parameters;
         name = "restore",
         description = {
             "Creates a group on running hosts from a backup, or all groups from a directory of 'backup --all-groups'.",
-            "The first member receives the file, and the others join it. Each group begins a new cluster.",
-            "By default, an import gets three replicas, and the result of 'recover' as many as before.",
+            "The first member receives the file, and the others join it. Each group starts a new cluster.",
+            "By default, imported data gets three replicas, and a recovered group as many as before the recovery.",
             "Remove a group of the same name first. After an interruption, repeat the command."
         },
         footerHeading = "%nExamples:%n",
@@ -55,20 +55,20 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "The group for a file, if not the one that it names; in a directory, only this one.")
+            description = "For a file: restore it under this name. For a directory: restore only this group.")
     private @Nullable GroupId group;
 
     @Option(
             names = "--members",
             split = ",",
             paramLabel = "HOST",
-            description = "The ids of its hosts. Default: the voters in the backup, or as many other hosts.")
+            description = "The hosts to restore to. Default: the voters in the backup, or as many other hosts.")
     private List<NodeId> members = List.of();
 
-    @Option(names = "--replicas", paramLabel = "R", description = "Spread the groups over all hosts, each on R.")
+    @Option(names = "--replicas", paramLabel = "R", description = "Spread the groups over all hosts, R replicas each.")
     private @Nullable Integer replicas;
 
-    @Option(names = "--missing", description = "Leave out groups that exist and have not begun with this backup.")
+    @Option(names = "--missing", description = "Skip existing groups that were not restored from this backup.")
     private boolean isOnlyMissing;
 
     @Mixin
@@ -96,7 +96,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
                     uploads::begin);
             Survey survey = hosts.survey();
             if (survey.withoutSteps().isEmpty()) {
-                // As in 0.3.0, a restore onto given hosts needs only those.
+                // As in 0.3.0, if the target hosts are given, other hosts need not answer.
                 Set<NodeId> excused = replicas != null || goal.choosesHosts(survey)
                         ? Set.of()
                         : survey.silent().keySet();
@@ -147,7 +147,7 @@ public final class RestoreGroupsCommand implements Callable<Integer> {
             GroupId named = origin.map(SnapshotStream.Origin::group)
                     .filter(name -> !name.equals(GroupId.DEFAULT))
                     .orElseThrow(() ->
-                            new IOException(source + " is no directory: for one file, name its group with --group"));
+                            new IOException(source + " is not a directory: for one file, name its group with --group"));
             return Map.of(named, source);
         }
         BackupDirectory directory = new BackupDirectory(source);

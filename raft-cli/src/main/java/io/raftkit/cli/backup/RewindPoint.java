@@ -11,7 +11,7 @@ import java.time.OffsetDateTime;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Divides the entries of a log into those that {@code recover --until} keeps, and those that it gives up. */
+/** Divides the entries of a log into those that {@code recover --until} keeps, and those that it discards. */
 final class RewindPoint {
     private final long maxIndex;
     private final long maxMillis;
@@ -41,7 +41,7 @@ final class RewindPoint {
         return index <= maxIndex && timestamp <= maxMillis;
     }
 
-    /** Takes the next entry of the log. Their times never go back. */
+    /** Classifies the next entry as kept or discarded. Timestamps never decrease, so the kept entries are a prefix. */
     void add(LogEntry entry) {
         lastTimestamp = entry.timestamp();
         if (entry.type() == EntryType.CONFIGURATION) {
@@ -68,7 +68,7 @@ final class RewindPoint {
         return Optional.ofNullable(configuration);
     }
 
-    /** The number of commands and requests of sessions that are given up. */
+    /** The number of discarded commands and session requests. */
     long lostRequests() {
         return lostRequests;
     }
@@ -77,7 +77,7 @@ final class RewindPoint {
         return lastTimestamp;
     }
 
-    /** An entry in words. The time of the log begins with the first command. */
+    /** Describes an entry for the user. Entries before the first command have no timestamp. */
     static String describe(LogId entry, long timestamp) {
         return "entry " + entry + (timestamp == 0 ? "" : " of " + Instant.ofEpochMilli(timestamp));
     }

@@ -28,7 +28,9 @@ public final class SnapshotCommand {
 
     private SnapshotCommand() {}
 
-    /** The group, whose {@code export} may compute a state from a log with one of these state machines. */
+    /**
+     * Creates the command. If there is no snapshot, {@code export} replays the log into one of these state machines.
+     */
     public static CommandLine with(Function<Path, Optional<StateMachine>> machines) {
         return new CommandLine(new SnapshotCommand())
                 .addSubcommand(new TakeSnapshotCommand())

@@ -92,7 +92,7 @@ final class SnapshotWork {
                 + snapshot.metadata().configuration().members();
     }
 
-    /** The group that a file names, as the end of {@link #describe}. */
+    /** The group recorded in a backup file, as a suffix for {@link #describe}; empty for the default group. */
     static String group(Path file) throws IOException {
         return SnapshotArchive.origin(file)
                 .map(SnapshotStream.Origin::group)
@@ -105,7 +105,7 @@ final class SnapshotWork {
         return snapshot.metadata().configuration().clusterId().toString();
     }
 
-    /** The time of the log, which begins with the first command. */
+    /** The timestamp of the snapshot's last entry; empty if no command had been logged yet. */
     private static Optional<String> time(Snapshot snapshot) {
         long millis = snapshot.metadata().timestamp();
         return millis == 0

@@ -61,7 +61,7 @@ final class StoppedReplica implements StoppedServer.Stores {
         return Files.exists(log.resolve("identity")) && LogInspection.isShared(log);
     }
 
-    /** The snapshots of a group in the directory of a host, which may run. Does not read the log: it may be damaged. */
+    /** A group's snapshot directory on a host, which may be running. Avoids reading the log, which may be corrupt. */
     static Path snapshotsOf(Path host, GroupId group) throws IOException {
         if (!Files.isDirectory(host.resolve("groups"))) {
             throw new IOException(host + " is not the directory of a host: leave out --group");
@@ -109,7 +109,10 @@ final class StoppedReplica implements StoppedServer.Stores {
         return files().resolve("state");
     }
 
-    /** The shared log cannot set entries aside. The recovered replica has all of them that were committed. */
+    /**
+     * Moves the replica's files aside, but deletes its entries, because the shared log cannot set entries aside. The
+     * recovered replica has every committed entry among them.
+     */
     @Override
     public Path setAside(String name) throws IOException {
         Path aside = host.resolve("before-recovery-" + group + "-" + name);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The locked directory of a server that does not run, opened without its state machine. */
 record StoppedServer(Path path, Stores directory, @Nullable PositionOnly state, Survivor survivor)
         implements AutoCloseable {
-    /** Where a lone node, or one group of a host, keeps its data. */
+    /** Where a standalone node, or one group of a host, keeps its data. */
     interface Stores extends AutoCloseable {
         LogReport report();
 
@@ -34,7 +34,7 @@ record StoppedServer(Path path, Stores directory, @Nullable PositionOnly state, 
 
         Path state();
 
-        /** Moves the data away, so that the server can join with none, and returns its new place. */
+        /** Moves the data aside, so that the server can rejoin empty, and returns the data's new location. */
         Path setAside(String name) throws IOException;
 
         @Override
@@ -76,7 +76,7 @@ record StoppedServer(Path path, Stores directory, @Nullable PositionOnly state, 
     /**
      * Opens a data directory.
      *
-     * @param group which group of a host; may be null for a lone node
+     * @param group which group of a host; may be null for a standalone node
      * @param elsewhere the directory of its state on disk, if that is not in the data directory
      */
     static StoppedServer open(Path path, @Nullable GroupId group, @Nullable Path elsewhere) throws IOException {

@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * The entries of a log, read from its files without a lock and without changes. The first reading finds the entries that
- * later writes have replaced, and each further one leaves them out.
+ * The entries of a log, read from its files without a lock and without changes. A first pass finds the entries that
+ * were later truncated, and subsequent passes skip them.
  */
 public final class StoredEntries {
     private final Path log;
     private final GroupId group;
     private final LogReport report;
 
-    /** For each batch that removes entries, the last index that it keeps. Both numbers ascend. */
+    /** Maps the sequence number of each truncating batch to the last index that it keeps. The values ascend too. */
     private final NavigableMap<Long, Long> truncations = new TreeMap<>();
 
     private final NavigableMap<Long, LogEntry> configurations = new TreeMap<>();
@@ -36,7 +36,7 @@ public final class StoredEntries {
     private long lastIndex;
     private long lastSequence;
 
-    /** Fails if the log is damaged. */
+    /** Makes the first pass over the log. Fails if the log is corrupt. */
     public StoredEntries(Path log, GroupId group) throws IOException {
         this.log = log;
         this.group = group;
@@ -71,7 +71,7 @@ public final class StoredEntries {
         lastSequence = Math.max(lastSequence, batch.sequence());
     }
 
-    /** The log as a start would recover it. */
+    /** The log as a node would recover it at startup. */
     public StoreDescription.Log describe() {
         LogReport.Shape shape = report.shape();
         return describe(
@@ -108,7 +108,7 @@ public final class StoredEntries {
         return report;
     }
 
-    /** Passes on the entries that the log had at the first reading, in order. */
+    /** Visits, in order, the entries that the log contained during the first pass. */
     void forEach(Consumer<LogEntry> visitor) throws IOException {
         long base = report.shape().base().index();
         sound(LogInspection.forEachBatch(log, group, batch -> {

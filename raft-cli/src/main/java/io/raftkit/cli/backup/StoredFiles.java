@@ -64,12 +64,12 @@ public final class StoredFiles {
         }
     }
 
-    /** Assesses a start from this state or the latest snapshot. */
+    /** Assesses whether a node could start from this state or from the latest snapshot. */
     public StoreAssessment assess(StoreDescription.State state) throws IOException {
         return assessUpTo(Long.MAX_VALUE, state);
     }
 
-    /** Assesses a start that uses no snapshot after entry {@code index}. */
+    /** Like {@link #assess}, but ignores snapshots after entry {@code index}. */
     StoreAssessment assessUpTo(long index, StoreDescription.State state) throws IOException {
         try (SnapshotStore store = FileSnapshotStore.open(snapshots)) {
             StoreDescription.Snapshots files = new Unclaimed(SnapshotHeaders.of(store), index, store.note());
