@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         name = "bench",
         description = {
             "Writes to a running cluster for some seconds, and prints throughput and latency.",
-            "It sets keys that begin with \"bench/\", and leaves them."
+            "It sets keys that begin with \"bench/\", and does not delete them."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -81,7 +81,7 @@ public final class BenchCommand implements Callable<Integer> {
         }
     }
 
-    /** Writes until {@code end}, and returns the time of each write. */
+    /** Writes until {@code end}, and returns the latency of each write. */
     private List<Long> write(HttpAccess server, int client, long end) throws IOException {
         String value = "x".repeat(bytes);
         List<Long> times = new ArrayList<>();

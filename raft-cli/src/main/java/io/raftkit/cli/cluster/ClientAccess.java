@@ -39,7 +39,7 @@ final class ClientAccess implements ClusterAccess {
     private final List<Endpoint> listed;
     private final RaftClient client;
 
-    /** Null for lone nodes, and for the group {@code default} if no group is named. */
+    /** Null for standalone nodes, and for the group {@code default} if no group is named. */
     private final @Nullable GroupClient group;
 
     private final RemoteAdministration administration;
@@ -97,7 +97,7 @@ final class ClientAccess implements ClusterAccess {
                 .exceptionally(failure -> fallback);
     }
 
-    /** An emptied server knows no members, so the others are asked too. */
+    /** A status that lists the members. A server that has lost its data knows none, so others are asked too. */
     private NodeStatus statusWithMembers() throws IOException {
         NodeStatus any = get(administration.status());
         if (!any.configuration().members().isEmpty()) {
@@ -147,7 +147,10 @@ final class ClientAccess implements ClusterAccess {
         return views;
     }
 
-    /** A listed server that is no member counts only if it belongs to another cluster. It may be gone for good. */
+    /**
+     * Probes a listed non-member, which is shown only if it belongs to another cluster. The timeout is short, because
+     * the server may be gone permanently.
+     */
     private CompletableFuture<ServerView> viewIfForeign(NodeId id) {
         ServerView former = ServerView.silent("no answer");
         return view(id).thenApply(view -> view.isRunning() ? former : view)
@@ -227,7 +230,7 @@ final class ClientAccess implements ClusterAccess {
         try (SnapshotStream taken = get(administration.backup(first()))) {
             return Optional.of(taken.snapshot());
         } catch (IOException e) {
-            if (e.getCause() instanceof InvalidRequestException) { // or a missing right, which takeSnapshot reports
+            if (e.getCause() instanceof InvalidRequestException) { // old release, or no permission (see takeSnapshot)
                 return Optional.empty();
             }
             throw e;

@@ -66,7 +66,7 @@ final class ClientHosts implements HostsAccess {
         return last == null ? survey() : last;
     }
 
-    /** The host with its address for other hosts, if it answers. */
+    /** The host with its Raft address. Fails if the host did not answer the survey. */
     private Endpoint running(NodeId id) throws IOException {
         return HostPreconditions.answering(known(), id).endpoint();
     }

@@ -9,12 +9,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that select a cluster: lone nodes, or one group of hosts. */
+/** The options that select a cluster: standalone nodes, or one group of hosts. */
 public final class Cluster extends ServerOptions {
     @Option(
             names = "--group",
             paramLabel = "NAME",
-            description = "If the servers are hosts of groups: the group. They need not have a replica of it.")
+            description = "On hosts of groups: the group. The contacted hosts need not have a replica of it.")
     private @Nullable GroupId group;
 
     /** Whether the options name a group. */
@@ -27,7 +27,7 @@ public final class Cluster extends ServerOptions {
         return Optional.ofNullable(group);
     }
 
-    /** What to do with a member after its removal. A host must go on, because it may have other groups. */
+    /** The advice after a member's removal. A host must keep running, because it may have other groups. */
     String removed(NodeId member) {
         return group == null
                 ? "node " + member + " is removed: it can be stopped now"
@@ -40,7 +40,7 @@ public final class Cluster extends ServerOptions {
         return usesClientPorts() ? new ClientAccess(clientOfGroup(), clientPorts(), group) : http();
     }
 
-    /** A {@link #client}, unless several clusters have the name of the group. */
+    /** Creates a {@link #client}. Fails if several clusters have the group's name. */
     RaftClient clientOfGroup() throws IOException {
         requireOneGroup();
         return client();

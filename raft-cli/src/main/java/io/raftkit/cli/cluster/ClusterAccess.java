@@ -32,12 +32,12 @@ public interface ClusterAccess extends AutoCloseable {
     /** Re-adds a member that has lost its data. Returns false if the change has not completed yet. */
     boolean readmit(NodeId id) throws IOException;
 
-    /** Rebuilds a member's state, or waits a while for that; returns whether it is complete. */
+    /** Starts or rejoins the rebuild of a member's state, waits briefly, and returns whether it is complete. */
     boolean rebuildState(NodeId id, @Nullable NodeId source) throws IOException;
 
     void acceptState(NodeId id) throws IOException;
 
-    /** Confirms an application version, and returns when it is in force. */
+    /** Confirms an application version, and returns when it is active. */
     void confirmVersion(int version) throws IOException;
 
     /** Transfers leadership to member {@code id}; null selects the most suitable one. */
@@ -46,7 +46,7 @@ public interface ClusterAccess extends AutoCloseable {
     /** Opens a snapshot that contains every write acknowledged before, at any server that can make one. */
     SnapshotStream backup() throws IOException;
 
-    /** Takes a snapshot like {@link #backup} at the first server; empty if it is of a release that cannot. */
+    /** Takes a snapshot like {@link #backup} at the first server; empty if its release does not support this. */
     Optional<Snapshot> takeFreshSnapshot() throws IOException;
 
     /** Takes a snapshot of whatever the first server has applied, and returns a text with its last index. */

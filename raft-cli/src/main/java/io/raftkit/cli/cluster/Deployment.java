@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Looks up the groups of a survey by name, and puts their problems into words. */
+/** Looks up the groups of a survey by name, and describes their problems. */
 public final class Deployment {
     private final Survey survey;
     private final List<SurveyedGroup> groups;
@@ -45,8 +45,8 @@ public final class Deployment {
     }
 
     /**
-     * Like {@link #group(GroupId)}, but passes over superseded clusters without a leader. One with a leader may have
-     * acknowledged writes that its successor lacks.
+     * Like {@link #group(GroupId)}, but ignores superseded clusters without a leader. A superseded cluster with a
+     * leader is not ignored, because it may have acknowledged writes that its successor lacks.
      */
     public SurveyedGroup current(GroupId name) throws IOException {
         List<SurveyedGroup> all = named(name);

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
         name = "drain",
         description = {
             "Moves all replicas of a host to other hosts, and waits until it has none.",
-            "The host goes on if this command is interrupted. Repeat it to wait again, or after a failure.",
-            "If hosts name zones, this runs 'raftkit host drain' instead."
+            "Draining continues if this command is interrupted. Run it again to resume waiting, or after a failure.",
+            "If hosts have zones, this runs 'raftkit host drain' instead."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -43,7 +43,7 @@ public final class DrainCommand implements Callable<Integer> {
             names = "--to",
             split = ",",
             paramLabel = "HOST",
-            description = "The ids of the hosts that get them, or ID=HOST:PORT. Default: all others that answer.")
+            description = "The target hosts, as ID or ID=HOST:PORT. Default: all other hosts that answer.")
     private List<String> targets = List.of();
 
     @Override
@@ -79,7 +79,7 @@ public final class DrainCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** A host that drains itself does not know the zones of the others. */
+    /** Whether to drain with a job. A host that drains itself does not know the other hosts' zones. */
     private static boolean needsPlanner(Survey survey) {
         return survey.withoutSteps().isEmpty()
                 && survey.hosts().values().stream()

@@ -15,8 +15,8 @@ public class ExcusedHosts {
             split = ",",
             paramLabel = "HOST",
             defaultValue = "${env:RAFTKIT_WITHOUT}",
-            description = "Hosts that need not answer. One that answers takes part like any other."
-                    + " Groups that are only on silent hosts are not seen. Default: $RAFTKIT_WITHOUT.")
+            description = "Proceed even if these hosts are down. If they answer, they are used as usual. Groups "
+                    + "that are only on unreachable hosts are not seen. Default: $RAFTKIT_WITHOUT.")
     private @Nullable List<String> hosts;
 
     public Set<NodeId> ids() throws IOException {

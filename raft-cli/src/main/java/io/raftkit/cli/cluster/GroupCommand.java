@@ -51,7 +51,7 @@ public final class GroupCommand {
             @Mixin ServerOptions of,
             @Mixin LostHosts lost,
             @Option(names = "--trouble", description = "Only groups with a problem.") boolean isOnlyTrouble,
-            @Parameters(defaultValue = "", paramLabel = "PREFIX", description = "Only groups that begin with this.")
+            @Parameters(defaultValue = "", paramLabel = "PREFIX", description = "Only groups with this name prefix.")
                     String prefix)
             throws IOException {
         Deployment deployment;
@@ -72,7 +72,8 @@ public final class GroupCommand {
         of.print(HostsSummary.json(deployment, groups), HostsSummary.table(deployment, groups));
         risks.forEach(of::progress);
         deployment.note().ifPresent(of::progress);
-        // A silent host is the usual cause of trouble. Only an empty list could pass for health.
+        // With --trouble, unreachable hosts are expected. They fail the command only if the list is empty, because an
+        // empty list would wrongly suggest that all groups are healthy.
         return (isOnlyTrouble && !groups.isEmpty()) || lost.check(deployment.survey(), of) ? 0 : 1;
     }
 
@@ -101,7 +102,7 @@ public final class GroupCommand {
             @Option(names = "--count", paramLabel = "N", description = "Create N groups: NAME-0, NAME-1 and so on.")
                     @Nullable
                     Integer count,
-            @Option(names = "--replicas", paramLabel = "R", description = "Instead of --members: how many each gets.")
+            @Option(names = "--replicas", paramLabel = "R", description = "Instead of --members: replicas per group.")
                     @Nullable
                     Integer replicas)
             throws IOException {
@@ -189,7 +190,7 @@ public final class GroupCommand {
             name = "repair",
             description = {
                 "Gives a host that has lost its disk new replicas, and waits until they have caught up.",
-                "It joins each group that has it as a member. A group without a leader needs 'raftkit recover'."
+                "The host rejoins each group that lists it. A group without a leader needs 'raftkit recover'."
             },
             footer = {"", "Example: raftkit group repair n3"})
     int repair(
@@ -220,7 +221,10 @@ public final class GroupCommand {
         return 0;
     }
 
-    /** A host without a cluster file may not know the hosts whose leaders miss it. */
+    /**
+     * Fails if the host lacks a group that the survey did not find. Without a cluster file, an emptied host may not
+     * know how to reach that group's other hosts.
+     */
     private static void requireFound(Deployment deployment, NodeId host, String done) throws IOException {
         Optional<GroupId> unseen = deployment.unseen(host);
         if (unseen.isPresent()) {
@@ -281,13 +285,13 @@ public final class GroupCommand {
                             names = "--from",
                             required = true,
                             paramLabel = "HOST",
-                            description = "Its host, which may be dead.")
+                            description = "The source host, which may be dead.")
                     NodeId from,
             @Option(
                             names = "--to",
                             required = true,
                             paramLabel = "HOST",
-                            description = "The id of the host that gets it, or ID=HOST:PORT.")
+                            description = "The target host, as ID or ID=HOST:PORT.")
                     String to)
             throws IOException, InterruptedException {
         try (HostsAccess hosts = on.hosts()) {
@@ -319,7 +323,10 @@ public final class GroupCommand {
             @Mixin ServerOptions on,
             @Mixin LostHosts lost,
             @Parameters(paramLabel = "NAME", description = NAME) GroupId name,
-            @Option(names = "--host", paramLabel = "HOST", description = "Only this host's replica. The members stay.")
+            @Option(
+                            names = "--host",
+                            paramLabel = "HOST",
+                            description = "Delete only this host's replica, without changing the membership.")
                     @Nullable
                     NodeId only,
             @Option(names = "--yes", description = "Delete. Without this option, nothing is changed.")

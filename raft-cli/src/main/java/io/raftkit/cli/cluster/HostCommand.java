@@ -54,7 +54,7 @@ public final class HostCommand {
 
     @Command(
             name = "fill",
-            description = "Moves replicas from the fullest hosts to this one, until it has its share.",
+            description = "Moves replicas from the most loaded hosts to this one, until it has its fair share.",
             footer = {"", "Example: raftkit host fill n6"})
     int fill(
             @Mixin ServerOptions on,
@@ -67,8 +67,8 @@ public final class HostCommand {
     @Command(
             name = "clean",
             description = {
-                "Deletes the replicas of a host whose removal their leaders confirm.",
-                "Replicas of superseded clusters are set aside with their data."
+                "Deletes a host's replicas that are no longer members, as confirmed by their leaders.",
+                "Replicas from before a recovery or restore are moved to the directory set-aside."
             },
             footer = {"", "Example: raftkit host clean n3,n4"})
     int clean(
@@ -83,7 +83,7 @@ public final class HostCommand {
 
     @Command(
             name = "drain",
-            description = "Moves all replicas off a host, which takes no others until it is undrained.",
+            description = "Moves all replicas off a host, which accepts no new ones until it is undrained.",
             footer = {"", "Example: raftkit host drain n1"})
     int drain(
             @Mixin ServerOptions on,
@@ -99,7 +99,7 @@ public final class HostCommand {
 
     @Command(
             name = "undrain",
-            description = "Lets a drained host take replicas and leaders again. It moves none.",
+            description = "Lets a drained host accept replicas and leadership again. Moves no replicas back.",
             footer = {"", "Example: raftkit host undrain n1"})
     int undrain(
             @Mixin ServerOptions on,

@@ -15,10 +15,10 @@ import java.util.function.LongConsumer;
 
 /**
  * Running hosts of groups. Each method throws an {@link IOException} with the reason if the request fails, and can be
- * repeated. Where hosts are texts, each is an id, or {@code id=address} with its address for other hosts.
+ * repeated. A host that is passed as a string is an id, or {@code id=address} with its Raft address.
  */
 public interface HostsAccess extends AutoCloseable {
-    /** The cluster that the servers form if they are no hosts. It is closed with this object. */
+    /** The servers' cluster if they are standalone nodes; empty if they are hosts. It is closed with this object. */
     Optional<ClusterAccess> loneNodes() throws IOException;
 
     /** The hosts as a job reaches them, until this object is closed. */
@@ -30,15 +30,15 @@ public interface HostsAccess extends AutoCloseable {
     /** Opens a backup of a group, preferably at the first of these hosts. */
     SnapshotStream backup(GroupId group, List<NodeId> hosts) throws IOException;
 
-    /** Opens a backup of one of several clusters with the same name, as the first request for that name. */
+    /** Opens a backup of one of several clusters with the same name. Must be the first request for that name. */
     default SnapshotStream backupOnlyOf(SurveyedGroup group) throws IOException {
         return backup(group.name(), group.hosts());
     }
 
-    /** Fails if {@link #confirmVersion} would be refused, and changes nothing. From any thread. */
+    /** Fails if {@link #confirmVersion} would be refused, and changes nothing. Thread-safe. */
     void checkVersion(SurveyedGroup group, int version) throws IOException;
 
-    /** Like {@link ClusterAccess#confirmVersion}, for a group of the {@link #survey}. From any thread. */
+    /** Like {@link ClusterAccess#confirmVersion}, for a group of the {@link #survey}. Thread-safe. */
     void confirmVersion(SurveyedGroup group, int version) throws IOException;
 
     /** Creates a group on all its members. */

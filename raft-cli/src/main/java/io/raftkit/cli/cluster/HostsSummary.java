@@ -25,8 +25,8 @@ final class HostsSummary {
     private HostsSummary() {}
 
     /**
-     * Prints each host, and the groups with a problem of their own. Groups that only lack a host are counted in its
-     * row. Returns whether all is well.
+     * Prints each host, and the groups with a problem of their own. Groups whose only problem is an unreachable host
+     * are just counted in that host's row. Returns whether all is well.
      */
     static boolean show(HostsAccess servers, ServerOptions options, LostHosts lost, boolean ignoresRisks)
             throws IOException {
@@ -95,7 +95,10 @@ final class HostsSummary {
                 && (ignoresRisks || !RiskSummary.hasAlarm(allRisks));
     }
 
-    /** Adds these groups to the document, and returns a line for each zone. No alarm: there may be too few zones. */
+    /**
+     * Adds the groups whose majority is in one zone to the document, and returns a warning per zone. This does not
+     * affect the exit code, because there may be too few zones to avoid it.
+     */
     private static List<String> majoritiesInOneZone(Deployment deployment, ObjectNode document) {
         Map<String, List<String>> byZone = new TreeMap<>();
         for (SurveyedGroup group : deployment.groups()) {

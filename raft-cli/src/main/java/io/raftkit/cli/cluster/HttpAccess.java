@@ -46,7 +46,7 @@ final class HttpAccess implements ClusterAccess {
     private final String token;
     private final HttpLink link;
 
-    /** The beginning of each path: that of a group, or empty. */
+    /** The prefix of each path: {@code /groups/NAME} for a group, otherwise empty. */
     private final String prefix;
 
     /** Uses the first server of {@code link}, with a token unless that is empty. */
@@ -82,7 +82,10 @@ final class HttpAccess implements ClusterAccess {
         return failure instanceof Refusal refusal && refusal.status == HttpURLConnection.HTTP_NOT_FOUND;
     }
 
-    /** Why a change of members has failed, over either port. A server before 0.4.0 calls a new route a bad request. */
+    /**
+     * The code of a failed membership change, over HTTP or a client port. Status 400 without a code counts as
+     * unsupported, because that is how servers before 0.4.0 answer an unknown route.
+     */
     static FailureCode codeOf(IOException failure) {
         if (failure instanceof Refusal refusal) {
             return refusal.code != null
@@ -187,7 +190,7 @@ final class HttpAccess implements ClusterAccess {
                 server, status, code, lacksToken ? "it needs a token: name its file with --token-file" : reason);
     }
 
-    /** Servers before 0.4.0 send no codes. */
+    /** Infers the code from the message, because servers before 0.4.0 send no codes. */
     private static @Nullable FailureCode codeOfEarlierRelease(String reason) {
         if (reason.contains("on a host of groups")) {
             return FailureCode.GROUP_NEEDED;
@@ -219,7 +222,7 @@ final class HttpAccess implements ClusterAccess {
         for (JsonNode id : get("/ui/nodes").path("nodes")) {
             servers.put(id.asText(), id.asText().equals(self) ? own : other(id.asText(), self, own));
         }
-        servers.putIfAbsent(self, own); // it may have been removed
+        servers.putIfAbsent(self, own); // a removed server is not in its own member list
         return servers;
     }
 
@@ -277,15 +280,15 @@ final class HttpAccess implements ClusterAccess {
 
     @Override
     public boolean rebuildState(NodeId id, @Nullable NodeId source) throws IOException {
-        return isComplete(mend(id, source == null ? "rebuild" : "rebuild/" + source));
+        return isComplete(repair(id, source == null ? "rebuild" : "rebuild/" + source));
     }
 
     @Override
     public void acceptState(NodeId id) throws IOException {
-        mend(id, "accept");
+        repair(id, "accept");
     }
 
-    private HttpResponse<String> mend(NodeId id, String how) throws IOException {
+    private HttpResponse<String> repair(NodeId id, String how) throws IOException {
         return postToUpgraded("/members/" + id + "/" + how, "both at " + server + " and at node " + id);
     }
 
@@ -322,7 +325,9 @@ final class HttpAccess implements ClusterAccess {
                         server + " has no route for backups: if it runs an earlier release of RaftKit, upgrade it"));
     }
 
-    /** Unlike {@code HttpClient}, a connection limits the wait for each part of the body. */
+    /**
+     * Uses {@code HttpURLConnection} because, unlike {@code HttpClient}, it has a timeout for each read of the body.
+     */
     private Optional<SnapshotStream> openBackup() throws IOException {
         HttpURLConnection connection = link.open(uri("/backup"));
         try {
@@ -354,7 +359,7 @@ final class HttpAccess implements ClusterAccess {
         }
     }
 
-    /** Each piece follows its length. */
+    /** Splits the response body into length-prefixed pieces. */
     private BackupReceiver.Pieces pieces(HttpURLConnection connection) throws IOException {
         DataInputStream body = new DataInputStream(connection.getInputStream());
         return new BackupReceiver.Pieces() {
@@ -391,7 +396,7 @@ final class HttpAccess implements ClusterAccess {
     public String takeSnapshot() throws IOException {
         HttpResponse<String> response = exchange("POST", "/snapshot", "");
         String answer = response.body().strip();
-        if (!isComplete(response) || answer.startsWith("it is being written")) { // earlier releases say so with 200
+        if (!isComplete(response) || answer.startsWith("it is being written")) { // old releases answer 200
             throw new IOException("the snapshot is not complete: " + answer);
         }
         return answer;

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
-/** Accesses hosts of groups through the HTTP interface of one, and of the others whose addresses it names. */
+/** Accesses hosts of groups through the HTTP interface of one host, and of the other hosts that it reports. */
 final class HttpHosts implements HostsAccess {
     private static final int PIECE_BYTES = 1 << 20;
     private static final byte[] NO_BODY = new byte[0];
@@ -34,7 +34,7 @@ final class HttpHosts implements HostsAccess {
     private final HttpAccess first;
     private final HttpJobs jobs;
 
-    /** The addresses for other hosts, as far as a survey has found them. */
+    /** The Raft addresses of the hosts that surveys have found so far. */
     private final Map<NodeId, String> addresses = new HashMap<>();
 
     HttpHosts(HttpAccess first) {
@@ -158,7 +158,7 @@ final class HttpHosts implements HostsAccess {
         throw new IOException(String.join("; ", reasons));
     }
 
-    /** A server resolves only the ids of hosts that it knows itself. */
+    /** Adds the Raft address to a host id if known, because the server that gets the request may not know that host. */
     private String withAddress(String host) {
         return addresses.entrySet().stream()
                 .filter(each -> each.getKey().value().equals(host))
@@ -177,7 +177,7 @@ final class HttpHosts implements HostsAccess {
         new Deployment(survey()).requireUnique(group);
         for (HttpAccess server : servers().values()) {
             if (row(server, group).isPresent()) {
-                server.of(group).complete("PUT", "", body("members", members)); // only it would notice a conflict
+                server.of(group).complete("PUT", "", body("members", members)); // this host can detect a conflict
                 return;
             }
         }
@@ -218,7 +218,7 @@ final class HttpHosts implements HostsAccess {
 
     @Override
     public void move(GroupId group, NodeId from, String to, Runnable whileWaiting) throws IOException {
-        HttpAccess source = servers().getOrDefault(from, first).of(group); // any host passes the request on
+        HttpAccess source = servers().getOrDefault(from, first).of(group); // any host forwards the request
         byte[] body = Cluster.JSON.writeValueAsBytes(Map.of("from", from.value(), "to", withAddress(to)));
         boolean isComplete = source.complete("POST", "/move", body);
         while (!isComplete) {
@@ -226,7 +226,7 @@ final class HttpHosts implements HostsAccess {
             try {
                 isComplete = source.complete("POST", "/move", body);
             } catch (IOException e) {
-                isComplete = HttpAccess.isNotFound(e) && hasMoved(group, from, to); // between two requests
+                isComplete = HttpAccess.isNotFound(e) && hasMoved(group, from, to); // finished between two polls
                 if (!isComplete) {
                     throw e;
                 }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Opens HTTP or HTTPS connections. All servers are called like the one that {@code --server} names. */
+/** Opens HTTP or HTTPS connections. The scheme of {@code --server} is used for all servers. */
 final class HttpLink {
     private static final Pattern SERVER =
             Pattern.compile("(?is)(?:(?<id>[^=]+)=)?(?<scheme>https?)://(?<address>.*?)/?");

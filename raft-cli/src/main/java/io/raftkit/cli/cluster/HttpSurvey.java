@@ -30,7 +30,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The hosts whose HTTP ports were found in one search, and through them the others. Never changed afterwards. */
+/**
+ * The result of one discovery of the hosts' HTTP ports. Hosts without a usable HTTP port are reached through the
+ * discovered ones. Not modified after construction.
+ */
 final class HttpSurvey {
     private static final String NEEDS_HTTPS = "this port uses TLS";
 
@@ -38,10 +41,10 @@ final class HttpSurvey {
 
     private final Map<NodeId, HttpAccess> servers = new LinkedHashMap<>();
 
-    /** The other hosts that they name, each with the reason. */
+    /** The known hosts that cannot be reached over HTTP, each with the reason. */
     private final Map<NodeId, String> problems = new TreeMap<>();
 
-    /** The addresses for other hosts, as far as a host has named them. */
+    /** The Raft addresses that the hosts have reported. */
     private final Map<NodeId, String> addresses = new HashMap<>();
 
     private final Map<NodeId, JsonNode> statuses = new HashMap<>();
@@ -159,13 +162,16 @@ final class HttpSurvey {
         return Survey.of(answers, failures);
     }
 
-    /** While HTTPS is being enabled, the first server can still ask the hosts that have it, because it trusts them. */
+    /**
+     * Fetches a host's facts through the first server. During a rollout of HTTPS, that server can reach HTTPS hosts,
+     * which this plain HTTP client cannot.
+     */
     private Optional<HostFacts> forwardedFacts(NodeId id) {
         try {
             HttpAccess first = servers.values().iterator().next();
             return Optional.of(DeploymentText.facts(Bytes.utf8(first.send("GET", "/ui/hosts/" + id + "?facts", ""))));
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.empty(); // the first reason stands
+            return Optional.empty(); // the original failure is reported
         }
     }
 
@@ -222,7 +228,7 @@ final class HttpSurvey {
         String path = "/groups?host=" + host + "&attempt=" + UUID.randomUUID();
         byte[] body = DeploymentText.encode(step).toByteArray();
         while (!server.complete("POST", path, body)) {
-            // The server has waited for some seconds.
+            // No sleep is needed: the server holds each request for a few seconds.
         }
     }
 }

@@ -29,7 +29,7 @@ public final class JobOptions {
         return options;
     }
 
-    /** Whether nothing may be changed. */
+    /** Whether this is a dry run. */
     public boolean isPlan() {
         return isPlan;
     }
@@ -60,7 +60,7 @@ public final class JobOptions {
         }
     }
 
-    /** Runs the job that completes a command's requests. */
+    /** Runs a job that waits until the requests that a command has already sent have taken effect. */
     public static void finish(ServerOptions on, HostsAccess hosts, Goal goal) throws IOException {
         await(new Job(hosts.forJobs(), goal).run(on::progress));
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** The changes of one group that the host in question cannot ask for itself. */
+/** Sends a change of a group to its leader, for cases in which the affected host is unreachable. */
 record LeaderSteps(HostsAccess hosts, SurveyedGroup group, Consumer<String> progress) {
     private static final int PROGRESS_SECONDS = 5;
 

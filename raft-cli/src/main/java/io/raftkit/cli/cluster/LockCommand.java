@@ -48,7 +48,7 @@ public final class LockCommand {
             return Coordination.on(name == null ? group : MemberCommand.parsed(group::machine, name));
         }
 
-        /** Another state machine may answer the query with anything. */
+        /** Lists the locks. If the query reaches the wrong state machine, any kind of exception may result. */
         List<LockUse> list(RaftAccess access, Locks locks, String prefix) throws IOException {
             try {
                 return locks.list(prefix);
@@ -73,7 +73,7 @@ public final class LockCommand {
     int list(
             @Mixin Cluster of,
             @Mixin Machine machine,
-            @Parameters(defaultValue = "", paramLabel = "PREFIX", description = "Only locks that begin with this.")
+            @Parameters(defaultValue = "", paramLabel = "PREFIX", description = "Only locks with this name prefix.")
                     String prefix)
             throws IOException {
         List<LockUse> uses;
@@ -137,7 +137,7 @@ public final class LockCommand {
         int holders;
         try (RaftClient client = in.clientOfGroup();
                 Coordination coordination = machine.in(in.groupOf(client))) {
-            // Reads first: the command could stop every node if it reached another state machine.
+            // Query first, to verify the state machine: a revoke command sent to the wrong one could stop every node.
             if (machine.list(in.groupOf(client), coordination.locks(), revocation.lock).stream()
                     .noneMatch(revocation::concerns)) {
                 throw new IOException(revocation.lock + " has no holder"

@@ -21,8 +21,8 @@ public final class LostHosts extends ExcusedHosts {
     @Option(
             names = "--manifest",
             paramLabel = "BACKUP",
-            description = "For all groups of hosts: fail if a group of this earlier backup is on no host that answers."
-                    + " Name the directory of 'backup --all-groups', or its manifest.")
+            description = "Fail if a group in this earlier backup is not found on any reachable host. Pass the "
+                    + "directory of 'backup --all-groups', or its manifest.")
     private @Nullable Path manifest;
 
     public boolean hasManifest() {

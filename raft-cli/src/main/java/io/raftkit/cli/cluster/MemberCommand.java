@@ -98,7 +98,7 @@ public final class MemberCommand {
 
     @Command(
             name = "readmit",
-            description = "Re-adds a member that has lost its data and runs again. It votes once it has caught up.",
+            description = "Re-adds a member that has lost its data and has restarted. It votes once it has caught up.",
             footer = {"", "Example: raftkit member readmit 3"})
     int readmit(@Mixin Cluster to, @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
             throws IOException {
@@ -116,8 +116,8 @@ public final class MemberCommand {
     @Command(
             name = "rebuild",
             description = {
-                "Replaces the state of a running member by a snapshot of one that does not differ.",
-                "It keeps its log and its vote. Mend the cause of the difference first."
+                "Replaces the state of a running member with a snapshot from a member that has not diverged.",
+                "The member keeps its log and its vote. Fix the cause of the divergence first."
             },
             footer = {"", "Example: raftkit member rebuild 3"})
     int rebuild(
@@ -125,7 +125,7 @@ public final class MemberCommand {
             @Option(
                             names = "--from",
                             paramLabel = "ID",
-                            description = "A member whose state is right. Default: one of those that outvoted it.")
+                            description = "The member to copy from. Default: one of the majority whose states agree.")
                     @Nullable
                     String from,
             @Parameters(paramLabel = "ID", description = "The id of the member.") String id)
@@ -146,8 +146,8 @@ public final class MemberCommand {
     @Command(
             name = "accept",
             description = {
-                "Declares the state of a member right, although it was reported to differ.",
-                "It may then lead, make backups, and send that state to the others."
+                "Declares the state of a member correct, although it was reported as diverged.",
+                "The member may then lead, make backups, and send that state to the others."
             },
             footer = {"", "Example: raftkit member accept 3"})
     int accept(
@@ -191,7 +191,7 @@ public final class MemberCommand {
             description = {
                 "Adds a member, waits until it votes, and then removes another one.",
                 "The new node may have the address of a dead member, and then also its id.",
-                "Start the new node meanwhile, and let it join. To move a member, only restart it with its new address."
+                "Start the new node meanwhile, and let it join. To move a member, restart it at its new address."
             },
             footer = {"", "Example: raftkit member replace 3 5 localhost:6005"})
     int replace(

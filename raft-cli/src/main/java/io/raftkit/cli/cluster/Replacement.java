@@ -22,10 +22,10 @@ final class Replacement {
     private static final int POLL_MILLIS = 500;
     private static final int POLLS_PER_LINE = 10;
 
-    /** A leader reports an empty disk after an election timeout. */
+    /** How long to wait for the leader to notice a member's data loss, which takes an election timeout. */
     private static final int POLLS_TO_SEE_LOSS = 60;
 
-    /** A learner that serves gets a free place within a few heartbeats. */
+    /** A healthy learner that is not promoted within this many polls is a spare: promotion takes a few heartbeats. */
     private static final int POLLS_TO_SEE_SPARE = 5;
 
     /** A node that runs connects within about a second. */
@@ -78,7 +78,7 @@ final class Replacement {
         }
     }
 
-    /** Waits for the next poll. A long wait is explained. */
+    /** Sleeps until the next poll. During a long wait, prints what the command is waiting for. */
     private void pause(String line) throws InterruptedException {
         if (++pauses % POLLS_PER_LINE == 0) {
             say(lostMajority().orElse(line));
@@ -106,7 +106,10 @@ final class Replacement {
         }
     }
 
-    /** A wrong id leaves the same members as a finished replacement if the new node has joined by itself. */
+    /**
+     * The error if the old node is not a member. If the new node has joined, a mistyped old id looks the same as a
+     * finished replacement, so the message mentions both cases.
+     */
     private IOException noMember(Members now) {
         return refusal("node " + old + " is not a member"
                 + now.find(member.id())
@@ -144,7 +147,7 @@ final class Replacement {
         }
     }
 
-    /** Ends when the old member is removed. A learner that votes by itself leaves only that removal to do. */
+    /** Swaps the two members. If the new member is promoted automatically, only the old member's removal is left. */
     private void exchange() throws IOException, InterruptedException {
         String waiting = "waiting until node " + member.id() + " votes";
         say(waiting);
@@ -162,7 +165,7 @@ final class Replacement {
             }
             wasMember = suffrage != null;
             Suffrage ofOld = now.find(old).map(Member::suffrage).orElse(null);
-            boolean isVoteKept = ofOld != Suffrage.VOTER; // a spare may have taken it
+            boolean isVoteKept = ofOld != Suffrage.VOTER; // a spare may already have taken over the vote
             pollsAsSpare = wasMember && isVoteKept && mayServe(member.id(), cluster.servers()) ? pollsAsSpare + 1 : 0;
             if (suffrage == Suffrage.VOTER || pollsAsSpare >= POLLS_TO_SEE_SPARE) {
                 if (ofOld != null) {
@@ -186,7 +189,7 @@ final class Replacement {
         }
     }
 
-    /** Returns false for a server of an earlier release, where every learner gets its vote without a request. */
+    /** Requests the next step. Returns false if the server is too old for this; it then promotes learners by itself. */
     private boolean step() throws IOException {
         try {
             cluster.replace(old, member);
@@ -203,7 +206,10 @@ final class Replacement {
         return true;
     }
 
-    /** The leader checks this too, but counts a voter for an election timeout after its failure. */
+    /**
+     * Refuses to remove the old member while the quorum depends on it. The leader checks this too, but needs an
+     * election timeout to notice a failed voter.
+     */
     private void requireMajorityWithoutOld(Members now) throws IOException {
         Map<String, ServerView> servers = cluster.servers();
         List<NodeId> staying =
@@ -242,7 +248,10 @@ final class Replacement {
         }
     }
 
-    /** A spare may take the vote that the member has lost with its data. A surplus vote is not given again. */
+    /**
+     * Waits until the readmitted member votes, or turns out to stay a learner: a spare may have taken over its vote, or
+     * the cluster may have enough voters.
+     */
     private void awaitVoters(int number) throws IOException, InterruptedException {
         Members now;
         int pollsAsSpare = 0;
@@ -272,7 +281,7 @@ final class Replacement {
         return own != null && own.details() != null && own.reason().isEmpty();
     }
 
-    /** Whether a server serves, or runs and cannot be asked. */
+    /** Whether a server is healthy, or cannot be queried but is connected to another server. */
     private static boolean mayServe(NodeId id, Map<String, ServerView> servers) {
         ServerView own = servers.get(id.value());
         return (own != null && own.details() != null) ? serves(id, servers) : runs(id, servers);

@@ -33,7 +33,7 @@ final class RiskSummary {
         return array;
     }
 
-    /** For the column of problems: the reason of a server's health, and the alarms that it does not name. */
+    /** The text for the PROBLEM column: the server's health problem, and any alarms that it does not mention. */
     static String problem(String reason, List<Risk> risks) {
         Stream<String> alarms = risks.stream()
                 .filter(risk -> risk.kind().isAlarm() && !reason.contains(risk.description()))
@@ -43,7 +43,7 @@ final class RiskSummary {
                 .collect(Collectors.joining("; "));
     }
 
-    /** The kinds that are no alarm go into the heading: scripts expect an empty column of problems with them. */
+    /** The heading's note on risks that are not alarms. Scripts expect the PROBLEM column to stay empty for these. */
     static String note(List<Risk> risks) {
         return risks.stream()
                 .map(Risk::kind)

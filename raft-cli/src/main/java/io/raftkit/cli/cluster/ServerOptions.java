@@ -105,7 +105,7 @@ public class ServerOptions {
                 names = "--tls-cert",
                 required = true,
                 paramLabel = "PEM",
-                description = "Your certificate, with any name as DNS name.")
+                description = "The client certificate. It must contain at least one DNS name.")
         private Path certificate = Path.of("");
 
         @Option(names = "--tls-key", paramLabel = "PEM", description = "Its private key, if that is in another file.")
@@ -154,7 +154,10 @@ public class ServerOptions {
         return RaftClient.connect(options, clients.servers.toArray(String[]::new));
     }
 
-    /** The client would refuse each connection to another machine. This was wrong usage before 0.4.0, too. */
+    /**
+     * Reports a remote address without TLS as a usage error, as releases before 0.4.0 did. The client would refuse to
+     * connect to it anyway.
+     */
     private void requireLoopback(String address) {
         HostPort port = HostPort.parse(address);
         InetAddress literal = port.toSocketAddress().getAddress();
@@ -192,7 +195,7 @@ public class ServerOptions {
         return new HttpAccess(new HttpLink(server, trust), token());
     }
 
-    /** The first one, because a server's file has several tokens during a rotation. No error contains one. */
+    /** Reads the file's first token; a server's file has several during a rotation. Errors never quote a token. */
     private String token() throws IOException {
         if (tokenFile == null) {
             return "";
@@ -202,7 +205,7 @@ public class ServerOptions {
             content = file.readNBytes(MAX_TOKEN_FILE_BYTES + 1);
         }
         String text = new String(content, StandardCharsets.UTF_8);
-        // If there are only comments, one may be the token of a server with hashInTokens.
+        // If all lines look like comments, one may be a token that starts with '#' (see the setting hashInTokens).
         String token = Stream.concat(
                         TokenFile.entries(text, true).stream(),
                         TokenFile.entries(text, false).stream().filter(line -> !line.contains(" ")))
@@ -236,7 +239,7 @@ public class ServerOptions {
         (isJson ? document.toPrettyString() : table.toString()).lines().forEach(out()::println);
     }
 
-    /** Prints a line about work that goes on, unless a script reads the output. */
+    /** Prints a progress message, except with {@code --json}. */
     public void progress(String line) {
         if (!isJson) {
             out().println(line);

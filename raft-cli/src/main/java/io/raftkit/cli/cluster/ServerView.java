@@ -51,7 +51,7 @@ public record ServerView(
             @Nullable Long committed,
             @Nullable Long applied) {}
 
-    /** {@code clusterId} is null before the cluster has begun. */
+    /** The cluster's id and active versions. {@code clusterId} is null before bootstrap. */
     record InForce(@Nullable String clusterId, int features, int application) {}
 
     record Release(
@@ -136,7 +136,7 @@ public record ServerView(
                 .toList();
     }
 
-    /** Whether it has answered, or is connected to a server that has. */
+    /** Whether the server has answered, or is connected to a server that has. */
     boolean isRunning() {
         return details != null || seenBy != null;
     }
@@ -145,7 +145,7 @@ public record ServerView(
         return details == null ? List.of() : details.risks();
     }
 
-    /** Whether it reports that the replicas of its group differ. */
+    /** Whether the server reports that the replicas of its group have diverged. */
     public boolean reportsDifference() {
         return risks().stream().anyMatch(risk -> risk.kind() == Risk.Kind.REPLICAS_DIFFER);
     }

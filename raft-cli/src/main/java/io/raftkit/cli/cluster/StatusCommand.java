@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "status",
         description = {
             "Shows the role, log and connections of each member, and what is wrong.",
-            "The heading names the versions of RaftKit, the cluster's id, and its levels: in force, of supported.",
+            "The heading shows the RaftKit versions, the cluster id, and each level as 'ACTIVE of SUPPORTED'.",
             "During an upgrade, a second table on standard error shows which members hold the new version back.",
             "For hosts of groups, without --group: shows each host, and the groups that have trouble."
         },
@@ -63,8 +63,8 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--can-stop",
             paramLabel = "ID",
-            description = "Only check that each group keeps a majority of healthy voters without this server,"
-                    + " and that no other member is outvoted.")
+            description = "Only check that each group keeps a majority of healthy voters without this server, and "
+                    + "that no other member has diverged from the majority.")
     private @Nullable NodeId stopped;
 
     @Spec
@@ -205,7 +205,7 @@ public final class StatusCommand implements Callable<Integer> {
         return table;
     }
 
-    /** Not on standard output, whose lines scripts count, also during an upgrade. */
+    /** Prints to standard error, because scripts count the lines of standard output. */
     private void note(Table table) {
         PrintWriter errors = Objects.requireNonNull(command).commandLine().getErr();
         errors.println();

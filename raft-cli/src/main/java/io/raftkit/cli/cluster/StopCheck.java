@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
-/** Asks the servers for {@code status --can-stop}, and fails with the objection of their {@link Verdict}. */
+/** Implements {@code status --can-stop}: fails if the {@link Verdict} finds it unsafe to stop the server. */
 final class StopCheck {
     private static final int CATCH_UP_MILLIS = 500;
 
-    /** A replica's health names its lag after at most four election timeouts, of 1 s by default. */
+    /** How long a replica's health may take to show lag: four election timeouts (1 s by default), plus a margin. */
     private static final int HEALTH_MILLIS = 5000;
 
     /** Asks the servers. */
@@ -54,8 +54,9 @@ final class StopCheck {
     }
 
     /**
-     * Under writes, each follower lags a little. It counts if it soon reaches what was committed at first. Without
-     * indexes, the majority must be healthy now, and still when a lag would show.
+     * Checks whether the server can stop, with a second sample if needed. Under load every follower lags a little, so a
+     * follower counts as caught up if it soon reaches the first sample's commit index. If servers report no indexes, a
+     * majority must be healthy both now and after enough time for lag to show in their health.
      */
     static void check(NodeId id, Pause pause, Sample sample) throws IOException, InterruptedException {
         Map<String, Verdict> first = sample.take();

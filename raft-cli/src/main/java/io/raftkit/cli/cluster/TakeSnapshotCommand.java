@@ -23,7 +23,7 @@ public final class TakeSnapshotCommand implements Callable<Integer> {
 
     @Option(
             names = "--stale",
-            description = "Take whatever the server has applied, also if it lags, is cut off or was removed.")
+            description = "Snapshot whatever the server has applied, even if it lags, is cut off or was removed.")
     private boolean mayBeStale;
 
     @Override

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Ends the hold of an application version. */
+/** Activates an application version that {@code holdVersion} holds back. */
 @Command(
         name = "version",
         description = "Confirms the version of the application in a running cluster.",
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "  raftkit version confirm 2",
             "  raftkit version confirm 2 --all-groups",
             "",
-            "Exit codes: 0 if the version is in force, 1 if not, 2 on wrong usage."
+            "Exit codes: 0 if the version is active, 1 if not, 2 on wrong usage."
         })
 public final class VersionCommand {
     /** Each confirmation waits for a few heartbeats. */
@@ -43,7 +43,7 @@ public final class VersionCommand {
     @Command(
             name = "confirm",
             description = {
-                "Brings an application version into force that the setting holdVersion holds. All members must run it.",
+                "Activates an application version that the setting holdVersion holds back. All members must run it.",
                 "Afterwards, no member can go back to an earlier one. You can repeat this command."
             },
             footer = {"", "Example: raftkit version confirm 2 --group orders-7"})
@@ -51,7 +51,7 @@ public final class VersionCommand {
             @Mixin Cluster in,
             @Mixin LostHosts lost,
             @Parameters(paramLabel = "VERSION", description = "The applicationVersion of all members.") int version,
-            @Option(names = "--all-groups", description = "Check each group of the hosts, then confirm it in all.")
+            @Option(names = "--all-groups", description = "Check all groups first, then confirm the version in each.")
                     boolean isOfAll)
             throws IOException {
         if (isOfAll && in.hasGroup()) {
@@ -108,7 +108,9 @@ public final class VersionCommand {
                 .toList();
     }
 
-    /** A member that has stopped after it declared the version allows the confirmation, but not the activation. */
+    /**
+     * Fails if a member is stopped. If it had declared the version, confirmation would succeed but activation stall.
+     */
     private static void requireRunningMembers(Survey survey, SurveyedGroup group, int version) throws IOException {
         List<NodeId> stopped = group.members().stream()
                 .filter(member -> isStopped(survey, group, member))

@@ -16,7 +16,7 @@ final class VersionSummary {
     /** The summary of the views of nodes, by id. */
     static String ofNodes(JsonNode nodes) {
         List<JsonNode> views = having("term", nodes);
-        List<JsonNode> withCluster = having("clusterId", nodes); // an old server that names none does not disagree
+        List<JsonNode> withCluster = having("clusterId", nodes); // skips old servers, which report no cluster id
         return "  (RaftKit %s, cluster %s, features %s of %s, application %s of %s)"
                 .formatted(
                         values(views, "version"),
