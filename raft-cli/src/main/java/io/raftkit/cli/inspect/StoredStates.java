@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies the snapshots and states beside a log, and that the log continues one of them. */
+/** Verifies the snapshots and states beside a log, and that the log can be replayed from one of them. */
 final class StoredStates {
 
     private static final String STORED_ELSEWHERE =
@@ -57,7 +57,7 @@ final class StoredStates {
         verify(data, log);
     }
 
-    /** Makes the checks of a server before it opens its stores, such as that for an unfinished restore. */
+    /** Runs the checks that a server makes before it opens its stores, such as the check for an unfinished restore. */
     private void verifyOwner(Path data, StoreDescription.@Nullable Log standalone) throws IOException {
         Path log = data.resolve("log");
         try {
