@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Prints lines that may contain text from files and servers. Such text cannot move the cursor, change colours or begin
- * a line, and numbers are the same in every locale.
+ * Prints lines that may contain text from files and servers. Control characters are escaped, so that such text cannot
+ * move the cursor, change colours or start a line. Numbers are the same in every locale.
  */
 public final class Output {
     private final PrintWriter target;
